@@ -14,7 +14,7 @@
 typed_tree_make
 guide_machines
 typed_document "$RIG_SRC/doc/install.md"
-typed_document "$RIG_SRC/doc/setup.md"
+typed_document "$RIG_SRC/doc/manual-setup.md" 1 '/^## Two sites/'
 typed_document "$RIG_SRC/doc/repair.md"
 typed_document "$RIG_SRC/doc/upgrade.md"
 typed_document "$RIG_SRC/doc/migrate.md"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# doc/two-sites.md and doc/backup.md, word for word, on two nodes. The backup must hold the files
-# as they were at the split, and leave the mirror with its two original legs.
+# The two sites of doc/manual-setup.md and doc/backup.md, word for word, on two nodes. The backup
+# must hold the files as they were at the split, and leave the mirror with its two original legs.
 # long
 # breaks its node
 # subjects: manual
@@ -20,7 +20,7 @@ lun east2 b 65
 lun west1 c 69
 lun west2 d 65
 lun spare f 200
-typed_document "$RIG_SRC/doc/two-sites.md"
+typed_document "$RIG_SRC/doc/manual-setup.md" '/^## Two sites/'
 wait_sync vg/data
 
 on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 2 -J 8 -r 32 /dev/vg/data

@@ -88,6 +88,7 @@ static void option_take(int nr, struct call *call)
 	call->shows_all |= nr == OPT_ALL;
 	call->is_cluster_wide |= nr == OPT_CLUSTER;
 	call->as_metrics |= nr == OPT_METRICS;
+	call->is_dry_run |= nr == OPT_DRY_RUN;
 	call->repairs |= nr == OPT_REPAIR;
 	call->overwrites |= nr == OPT_OVERWRITE;
 	call->is_confirmed |= nr == OPT_YES;

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-2.0-only
+# The facts of tools/setup/facts.h for setup.sh.
+def set(names): names | map({ (.): . }) | add;
+def lun(name; array; mib): ("/dev/mapper/" + name) as $path |
+	{ device: $path, names: set([$path]), wwid: name, size_mib: mib, ids: "iscsi:\(array) ",
+	  content: "blank" };
+
+def node($n): {
+	format: 1, hostname: "node-\($n)", machine_id: "m\($n)", boot_id: "b\($n)", is_root: true,
+	has_systemd: true, has_module: true, cluster: "debian", members: 1, listed: 1,
+	files: {
+		"/etc/corosync/corosync.conf":
+			("totem {\n\tcluster_name: debian\n}\n" +
+			 "nodelist {\n\tnode {\n\t\tring0_addr: 127.0.0.1\n\t}\n}\n"),
+		"/etc/lvm/lvm.conf": "global {\n\t# use_lvmlockd = 0\n}\n",
+		"/etc/fstab": "/dev/sda1 / ext4 defaults 0 1\n" },
+	units: (set(["corosync", "dlm", "lvmlockd", "lvmlocks", "cmirrord", "csnapd", "clvmd"]) |
+		map_values({ is_active: true, state: "enabled" })),
+	running: set(["dlm_controld", "lvmlockd", "cmirrord"]),
+	programs: (set(["corosync", "dlm_controld", "lvmlockd", "cmirror-dlmd", "corosync-qdevice",
+		"mkfs.gfs2", "ipmitool", "fence_ipmilan"]) | map_values("/usr/sbin/" + .)),
+	addresses: set(["127.0.0.1", "10.0.0.\($n)"]),
+	resolved: ([range(1; 6) |
+		{ "node-\(.)": [if . == $n then "127.0.1.1" else "10.0.0.\(.)" end] }] | add),
+	watchdog: { device: "/dev/watchdog0", module: "iTCO_wdt" },
+	luns: [lun("a"; "a"; 1024), lun("b"; "b"; 1024), lun("hb1"; "a"; 4), lun("hb2"; "b"; 4),
+		lun("hb3"; "c"; 4)] };
+
+# The states that agent.plan leads to, with this many nodes.
+def configured($count): .uses_lvmlockd = true | .files += {
+	"/etc/corosync/corosync.conf":
+		("totem {\n\tcluster_name: alpha\n\ttoken: 10000\n}\nnodelist {\n" +
+		([range(1; $count + 1) |
+			"\tnode {\n\t\tnodeid: \(.)\n\t\tring0_addr: node-\(.)\n\t}\n"] | add) +
+		"}\n"),
+	"/etc/dlm/dlm.conf": ("device power /usr/sbin/fence_ipmilan " +
+		"lanplus=1 username=admin password=s3cret\n" +
+		([range(1; $count + 1) | "connect power node=\(.) ip=bmc\(.)\n"] | add)) };
+def running($count): . + { cluster: "alpha", members: $count, listed: $count };
+def with_vg: .luns[:2][] += { content: "pv", detail: "vg", free_mib: 600 } |
+	.vg = { lock_args: "1.0.0:alpha", lvs: { data: "" },
+		tags: set(["cmirror_mirrors=1", "cmirror_io_deadline=30",
+			"cmirror_fence_after=60"]) };
+def member($count): configured($count) | running($count) | with_vg |
+	.units["cmirror-iscsi", "cmirror-vg@vg"].state = "enabled" |
+	.lockspaces = set(["lvm_vg"]) | .mounts["/srv/data"] = "gfs2" |
+	.files["/etc/fstab"] += "/dev/vg/data /srv/data gfs2 noatime 0 0\n" |
+	.files["/etc/cmirror/cmirror.conf"] =
+		"repair_delay = 120\nno_path_timeout = 20\nproxy_witness = 1\n";

@@ -1,0 +1,136 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# cmirrorctl setup against a stand-in for ssh, which answers with made-up facts and runs nothing:
+# what it would change in each state of the nodes, and what it refuses before any change.
+# shellcheck disable=SC2016 # the variables are jq's
+set -u
+: "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}" "${CM_TOP_BUILDDIR:=$CM_TOP_SRCDIR}"
+. "$CM_TOP_SRCDIR/test/lib/tap.sh"
+data=$CM_TOP_SRCDIR/test/build/data/setup
+SETUP_NODES=$(mktemp -d)
+trap 'rm -rf "$SETUP_NODES"' EXIT
+export SETUP_NODES PATH=$data:$PATH
+
+# nodes [FILTER]: fresh nodes, changed by this jq filter. $n is the node's number.
+nodes() {
+	rm -f "$SETUP_NODES"/*
+	jq -ncf <(cat "$data/nodes.jq"; echo "range(1; 6) as \$n | node(\$n) | ${1:-.}") \
+		> "$SETUP_NODES/facts" || echo "Bail out! $1"
+}
+
+# setup PLAN SED [OPTION]: with the plan changed by that script.
+setup() {
+	said=$(sed "$2" "$data/$1.plan" | "$CM_TOP_BUILDDIR/tools/cmirrorctl" setup "${@:3}" - 2>&1)
+	status=$?
+}
+
+# refuses FILTER PLAN SED PATTERN
+refuses() {
+	nodes "$1"
+	setup "$2" "$3"
+	like "refused: $4" "$status $(tr '\n' ' ' <<< "$said")" "^1 .*$4.* nothing was changed \$"
+	is 'before any change' "$(grep -sE 'systemctl -q (stop|start)|mv ' "$SETUP_NODES/log")" ''
+}
+
+# changes FILTER PLAN SED: $steps are the lines of a dry run, without those of files.
+changes() {
+	nodes "$1"
+	setup "$2" "$3" --dry-run
+	steps=$(grep -v '^ ' <<< "$said")
+}
+
+for plan in agent sites; do
+	changes . $plan ''
+	ok "$plan: all changes for new nodes" diff -u "$data/$plan.changes" - <<< "$said"
+done
+
+nodes
+setup agent ''
+like 'a real run' "$status $(tail -n 1 <<< "$said")" '^0 Cluster alpha is ready: 3 nodes, VG vg'
+is 'has the password in no command and no output' \
+	"$(grep s3cret - "$SETUP_NODES/log" <<< "$said")" ''
+like 'but in the input' "$(cat "$SETUP_NODES/input")" '^device power .* password=s3cret$'
+
+nodes
+echo 'start dlm' > "$SETUP_NODES/fails"
+setup agent ''
+like 'a step that fails' "$said" '^cmirrorctl: node-1: cannot start dlm: made to fail; journalctl'
+is 'is the last' "$status $(grep -c vgcreate "$SETUP_NODES/log")" '1 0'
+
+for text in action=status /dev/tcp/10.0.0.2/21064; do
+	nodes
+	echo $text > "$SETUP_NODES/fails"
+	setup agent ''
+	like "a check with $text fails" "$said" 'cannot (get the power|reach TCP port 21064)'
+	is 'and nothing changes' "$status $(grep -c systemctl "$SETUP_NODES/log")" '1 0'
+done
+
+changes 'member(3)' agent ''
+is 'a second run' "$steps" 'Nothing to change: the cluster matches the plan.'
+changes 'member(3) | .vg.tags = set(["cmirror_io_deadline=45", "cmirror_fence_after=90"])' agent ''
+is 'keeps changed limits' "$steps" 'Nothing to change: the cluster matches the plan.'
+changes 'member(3)' agent '$a failover: 40'
+like 'unless the plan has one' "$steps" 'policy vg --io-deadline 50 --fence-after 100$'
+like 'which restarts one node at a time' "$steps" '^node-2: restart cmirrord, csnapd and clvmd'
+changes 'member(3) | .needs_restart = ($n == 2)' agent ''
+like 'also after an interruption' "$steps" '^node-2: restart'
+changes 'member(3) | .vg.lvs.data = "cmirror_setup_mkfs" | del(.mounts)' agent ''
+is 'an interrupted mkfs is repeated' "$(grep -oE 'lvcreate|mkfs.gfs2' <<< "$steps")" mkfs.gfs2
+changes 'member(3) | del(.mounts)' agent ''
+is 'and a finished one never' \
+	"$(grep -oE 'lvcreate|mkfs.gfs2|mount /' <<< "$steps" | uniq)" 'mount /'
+
+four='s/node-3$/& node-4/; $a fence node-4: ip=bmc4'
+changes 'if $n < 4 then member(3) else with_vg end' agent "$four"
+ok 'a new node' diff -u "$data/node.changes" - <<< "$said"
+
+pacemaker='/^fence/d; s/^gfs2.*/fence: pacemaker/'
+by_pcs='configured(3) | running(3) | del(.files["/etc/dlm/dlm.conf"]) | .running.pacemakerd = "y" |
+	.units.dlm = { is_active: false, state: "disabled" }'
+changes "$by_pcs" agent "$pacemaker"
+is 'a cluster from pcs keeps its corosync and DLM' "$(grep -E 'corosync|dlm' <<< "$said")" ''
+like 'and gets the VG' "$steps" '^node-1: vgcreate --shared vg /dev/mapper/a /dev/mapper/b$'
+
+refuses "$by_pcs" agent '' 'the plan needs "fence: pacemaker"'
+refuses . agent "$pacemaker" 'node-1 does not run Pacemaker'
+refuses . agent 's/node-2/node-9/' 'node-9: cannot log in as root with ssh: .*No route to host'
+refuses 'if $n == 2 then { status: 127 } else . end' agent '' 'node-2: cmirror is not installed'
+refuses 'if $n == 2 then { status: 2 } else . end' agent '' 'node-2: its cmirrorctl has no setup'
+refuses '.machine_id = "same"' agent '' 'node-1 and node-2 have the same /etc/machine-id'
+refuses 'del(.resolved)' agent '' 'node-1: node-1 is none of its addresses'
+refuses 'del(.programs.ipmitool)' agent '' 'node-1, node-2, node-3: ipmitool is missing'
+refuses '.lvm_error = "hangs" | del(.luns)' agent '' 'node-1: LVM does not work: hangs'
+refuses '.lockspaces = set(["lvm_old"])' agent '' 'node-1 uses the shared VG old'
+refuses '.mounts["/srv/data"] = "ext4"' agent '' 'line 9: node-1 has another file system at'
+refuses 'member(3)' agent s/alpha/beta/ 'node-1 belongs to the cluster "alpha", not beta'
+refuses 'member(3)' agent 's/ node-3$//; /node-3:/d' 'the plan lacks node-3'
+refuses 'member(3)' agent '$a token: 5' 'another token timeout'
+refuses 'if $n < 3 then member(2) else with_vg end' agent "$four" 'would lose quorum among 4 nodes'
+refuses with_vg agent '' "node-1 sees a VG vg that is not this cluster's"
+refuses '.luns[1].content = "data"' agent '' 'line 4: /dev/mapper/b on node-1 holds data'
+refuses 'if $n == 3 then .luns[1].content = "used" else . end' agent '' 'b on node-3 has partitions'
+refuses '.luns[1] += { content: "pv", detail: "other" }' agent '' 'belongs to the VG other'
+refuses 'if $n == 3 then del(.luns[1]) else . end' agent '' 'node-3 does not see the LUN'
+refuses 'if $n == 2 then .luns[0].wwid = "b" | .luns[1].wwid = "a" else . end' agent '' \
+	'/dev/mapper/a differs between node-1 and node-2'
+refuses '.luns += [.luns[0] | .names = set(["/dev/sdz"])]' agent '' '2 paths to /dev/mapper/a'
+refuses '.luns[0].names["/dev/dm-0"] = "y"' agent 's,/mapper/b,/dm-0,' 'is the same LUN as'
+refuses '.luns[0].is_filtered = true' agent '' 'a filter in lvm.conf rejects /dev/mapper/a'
+refuses '.luns[1].ids = .luns[0].ids' agent '' 'the LUNs are on 1 array'
+refuses . agent s/400M/1G/ 'the file systems need 1028 MiB on each of 2 arrays'
+refuses 'del(.watchdog)' sites '' 'node-1 has no watchdog'
+refuses '.has_module = false' sites '' 'two sites can lose writes'
+refuses '.luns[4].ids = .luns[0].ids' sites '' '2 of the 3 heartbeat LUNs are on iscsi:a'
+refuses '.luns[2:][].content = "region"' sites '' 'another cluster may be using'
+refuses . sites '$a address node-5: node-1' 'node-5 is the node node-1'
+
+nodes 'if $n == 2 then .luns[4].content = "data" else . end'
+is 'the blank LUNs, by array' "$("$CM_TOP_BUILDDIR/tools/cmirrorctl" setup luns node-{1,2} |
+	awk '{ print $NF }' | xargs)" \
+	'iscsi:a /dev/mapper/a /dev/mapper/hb1 iscsi:b /dev/mapper/b /dev/mapper/hb2'
+
+nodes 'member(3)'
+said=$("$CM_TOP_BUILDDIR/tools/cmirrorctl" setup fence-test "$data/agent.plan" 2>&1 <<< n)
+like 'a fencing test asks' "$said" 'Reset node-1 node-2 node-3 in turn.*no node was reset'
+is 'and obeys' "$(grep -c STOP "$SETUP_NODES/log")" 0
+tap_done

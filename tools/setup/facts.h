@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * facts.h - what setup needs to know of one node. It changes nothing there.
+ *
+ * The request and the answer are JSON objects, and the nodes may run different releases: add keys,
+ * or raise FACTS_FORMAT. A "set" is that of doc.h. The request has:
+ *
+ *	vg, watchdog		of the plan
+ *	names, paths, programs	arrays of hosts to resolve, LUNs to read, and programs to find
+ *	lists_luns		read every LUN
+ *	reads_ends		read both ends of a LUN, not only its start
+ *
+ * The answer has:
+ *
+ *	format, hostname, machine_id, boot_id, is_root, has_systemd
+ *	files			by path, each as from text_escape()
+ *	units			by name: is_active, and state as in systemctl is-enabled
+ *	programs		the path of each that exists
+ *	running, lockspaces	sets of cluster daemons, and of DLM lockspaces
+ *	mounts			the type of file system at each mount point
+ *	addresses, resolved	the set of its own; an array for each name
+ *	cluster, members, listed	of the running corosync: its name, and two counts of nodes
+ *	has_module, uses_lvmlockd, has_devices_file, needs_restart, lvm_error
+ *	watchdog		device, and its kernel module or ""
+ *	vg			if visible: lock_args, the set tags, and lvs with the tags of each
+ *	luns			see facts_luns()
+ */
+#ifndef CM_SETUP_FACTS_H
+#define CM_SETUP_FACTS_H
+
+#include "lib/daemon/paths.h"
+#include "lib/report/overview/doc.h"
+#include "tools/setup/text.h"
+
+#define FACTS_FORMAT	1U
+
+#define DLM_CONF	"/etc/dlm/dlm.conf"
+#define LVM_CONF	"/etc/lvm/lvm.conf"
+#define DLMD_DEFAULTS	"/etc/default/cmirror-dlmd"
+#define WATCHDOG_LOAD	"/etc/modules-load.d/cmirror-watchdog.conf"
+#define FSTAB		"/etc/fstab"
+/* Exists from a change of cmirror.conf until the daemons have restarted. */
+#define RESTART_FLAG	CM_RUN_DIR "/setup-restart"
+
+json_t *facts_collect(const json_t *request);
+
+/*
+ * The block devices. @pvs has LVM's report on each PV under "MAJOR:MINOR". Each result has:
+ *
+ *	device, names	a name that outlasts a reboot, and the set of all names
+ *	wwid		the same text for a LUN on all nodes, or ""
+ *	size_mib, ids	the latter as in struct array_ids
+ *	content		blank, empty-pv, pv, region, path, used, read-only, data or unreadable;
+ *			absent without a WWID, unless the request asks for this LUN
+ *	detail		the VG of a pv, the ID of a region, or the map that holds a path
+ *	tags, free_mib	of a PV
+ *	is_filtered	LVM would ignore it
+ */
+json_t *facts_luns(const json_t *request, const json_t *pvs);
+
+/* For the answer. A file that is absent is NULL. */
+const char *facts_file(const json_t *facts, const char *path);
+bool facts_have(const json_t *facts, const char *set, const char *name);
+
+#endif

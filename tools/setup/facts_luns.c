@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* facts_luns.c - this node's block devices, and what they hold. */
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "base/dev_number.h"
+#include "base/sysfs.h"
+#include "lib/device/array_id.h"
+#include "lib/device/device_filter.h"
+#include "lib/device/lun_id.h"
+#include "lib/format/heartbeat.h"
+#include "lib/store/blank.h"
+#include "tools/setup/facts.h"
+
+#define MIB (UINT64_C(1) << 20)
+
+static const char *attribute(const char *dir, const char *name)
+{
+	char line[256];
+
+	(void)cm_sysfs_line(line, sizeof(line), "%s/%s", dir, name);
+	return text_printf("%s", line);
+}
+
+/* The first match of @pattern in @dir, or NULL. */
+static const char *first_match(const char *dir, const char *pattern)
+{
+	const char *path;
+	glob_t found;
+
+	if (glob(text_printf("%s/%s", dir, pattern), 0, NULL, &found))
+		return NULL;
+	path = text_printf("%s", found.gl_pathv[0]);
+	globfree(&found);
+	return path;
+}
+
+static const char *number_of(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) || !S_ISBLK(st.st_mode) ? "" :
+	       text_printf("%u:%u", major(st.st_rdev), minor(st.st_rdev));
+}
+
+static const char *disk_content(json_t *lun, uint64_t size_bytes, bool is_pv, bool reads_ends)
+{
+	static _Alignas(HB_SECTOR_MAX) uint8_t first[HB_SECTOR_MAX];
+	int fd = open(doc_text(lun, "device"), O_RDONLY | O_DIRECT | O_CLOEXEC), r;
+	struct hb_header header;
+	const char *content;
+
+	if (fd < 0 || pread(fd, first, sizeof(first), 0) <= 0) {
+		content = "unreadable";
+	} else if (!hb_header_decode(first, &header)) {
+		content = "region";
+		doc_printf(lun, "detail", "%" PRIx64 "/%u", header.id, header.count);
+	} else {
+		/* An interrupted vgcreate leaves a label, and nothing after it. */
+		r = blank_check(fd, is_pv ? MIB : 0,
+				reads_ends ? size_bytes : MIN(size_bytes, 2 * MIB));
+		content = r == -EEXIST ? "data" : r ? "unreadable" : is_pv ? "empty-pv" : "blank";
+	}
+	if (fd >= 0)
+		(void)close(fd);
+	return content;
+}
+
+static const char *content_of(json_t *lun, const char *dir, const json_t *pv, bool reads_ends)
+{
+	const char *holder = first_match(dir, "holders/*");
+
+	if (holder && text_starts(attribute(holder, "dm/uuid"), "mpath-")) {
+		doc_printf(lun, "detail", "/dev/mapper/%s", attribute(holder, "dm/name"));
+		return "path";
+	}
+	if (doc_get(pv, "LVM2_VG_NAME")) {
+		doc_set_text(lun, "detail", doc_text(pv, "LVM2_VG_NAME"));
+		doc_set_number(lun, "free_mib",
+			       strtoull(doc_text(pv, "LVM2_PV_FREE"), NULL, 10) / MIB);
+		TEXT_EACH_WORD(tag, doc_text(pv, "LVM2_PV_TAGS"), ",")
+			doc_set_add(doc_child(lun, "tags"), tag);
+		return "pv";
+	}
+	if (holder || first_match(dir, "*/partition"))
+		return "used";
+	if (cm_sysfs_number("%s/ro", dir))
+		return "read-only";
+	return disk_content(lun, cm_sysfs_number("%s/size", dir) * 512, pv, reads_ends);
+}
+
+static void lun_add(json_t *luns, const char *dir)
+{
+	const char *number = attribute(dir, "dev"), *map = attribute(dir, "dm/name");
+	const char *name = text_printf("/dev/%s", basename(dir));
+	struct lun_id id = { 0 };
+	json_t *lun;
+	char *end;
+
+	if (!cm_sysfs_number("%s/size", dir) || cm_sysfs_number("%s/hidden", dir) ||
+	    text_starts(attribute(dir, "dm/uuid"), "LVM-") || text_starts(name, "/dev/ram") ||
+	    text_starts(name, "/dev/zram") || text_starts(name, "/dev/sr") ||
+	    text_starts(name, "/dev/fd"))
+		return;
+	lun = doc_child(luns, number);
+	doc_set_text(lun, "dir", dir);
+	doc_set_text(lun, "device", *map ? text_printf("/dev/mapper/%s", map) : name);
+	doc_set_add(doc_child(lun, "names"), doc_text(lun, "device"));
+	doc_set_add(doc_child(lun, "names"), name);
+	doc_set_number(lun, "size_mib", cm_sysfs_number("%s/size", dir) * 512 / MIB);
+	doc_set_text(lun, "ids", array_ids_at(dir).text);
+	if (lun_id_read(cm_dev_parse(number, &end), &id) && id.wwid)
+		doc_printf(lun, "wwid", "%016" PRIx64, id.wwid);
+}
+
+/* A kernel name such as /dev/sdb can belong to another disk after the next boot. */
+static void name_add(json_t *lun, const char *path)
+{
+	const char *device = doc_text(lun, "device");
+
+	if (!lun || strstr(path, "/lvm-pv-uuid-"))
+		return;
+	doc_set_add(doc_child(lun, "names"), path);
+	if (text_starts(path, "/dev/disk/") && !text_starts(device, "/dev/mapper/") &&
+	    (!text_starts(device, "/dev/disk/") || strstr(path, "/wwn-")))
+		doc_set_text(lun, "device", path);
+}
+
+json_t *facts_luns(const json_t *request, const json_t *pvs)
+{
+	struct device_filter *filter = device_filter_load();
+	json_auto_t *luns = json_object(), *wanted = json_object();
+	glob_t found;
+
+	if (!glob("/sys/class/block/*", 0, NULL, &found)) {
+		for (char **dir = found.gl_pathv; *dir; dir++)
+			lun_add(luns, *dir);
+		globfree(&found);
+	}
+	if (!glob("/dev/disk/by-id/*", 0, NULL, &found)) {
+		for (char **path = found.gl_pathv; *path; path++)
+			name_add(doc_get(luns, number_of(*path)), *path);
+		globfree(&found);
+	}
+	DOC_EACH(path, doc_get(request, "paths")) {
+		name_add(doc_get(luns, number_of(doc_string(path))), doc_string(path));
+		doc_set_add(wanted, number_of(doc_string(path)));
+	}
+	DOC_EACH_MEMBER(lun, luns) {
+		const char *dir = doc_text(lun, "dir");
+		const json_t *pv = doc_get(pvs, DOC_KEY(lun));
+		bool is_wanted = doc_flag(request, "lists_luns") || doc_get(wanted, DOC_KEY(lun));
+		bool reads_ends = is_wanted && doc_flag(request, "reads_ends");
+
+		/* Another node may know a wanted LUN by its WWID alone. */
+		if (is_wanted || doc_get(lun, "wwid"))
+			doc_set_text(lun, "content", content_of(lun, dir, pv, reads_ends));
+		doc_set(lun, "is_filtered",
+			json_boolean(!device_filter_accepts(filter, doc_text(lun, "device"))));
+	}
+	device_filter_free(filter);
+	return doc_sorted(luns);
+}

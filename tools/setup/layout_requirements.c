@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* layout_requirements.c - the software and hardware that each node needs, and must not run. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/daemon/o2cb_conf.h"
+#include "tools/setup/layout.h"
+#include "tools/setup/settings.h"
+
+static void program_need(struct layout *layout, const char *program, const char *package)
+{
+	const char *names = NULL;
+
+	EACH_OF(node, layout, node)
+		if (!facts_have(node->facts, "programs", program))
+			text_join(&names, ", ", node->name);
+	if (names)
+		layout_refuse(layout, "%s: %s is missing: install the package %s", names, program,
+			      package);
+}
+
+static void software_check(struct layout *layout)
+{
+	const struct plan *plan = layout->plan;
+	const char *without_module = NULL;
+
+	program_need(layout, "corosync", "corosync");
+	program_need(layout, "lvmlockd", "lvm2-lockd");
+	if (plan->fencing == FENCING_HEARTBEAT)
+		program_need(layout, "cmirror-dlmd", "cmirror-o2cb");
+	else
+		program_need(layout, "dlm_controld", "dlm-controld");
+	if (plan->agent)
+		program_need(layout, plan->agent, "fence-agents");
+	if (plan->agent && text_has_word("fence_ipmilan fence_ipmilanplus fence_idrac fence_ilo3 "
+					 "fence_ilo4 fence_ilo5 fence_imm", plan->agent))
+		program_need(layout, "ipmitool", "ipmitool");
+	if (layout->quorum_address)
+		program_need(layout, "corosync-qdevice", "corosync-qdevice");
+	if (layout->quorum_address && !text_has_word(layout->survey->quorum_device, "installed"))
+		layout_refuse(layout, "%s: install the package corosync-qnetd",
+			      plan->quorum_device.name);
+	if (plan->file_system_count)
+		program_need(layout, "mkfs.gfs2", "gfs2-utils");
+	EACH_OF(node, layout, node)
+		if (!doc_flag(node->facts, "has_module"))
+			text_join(&without_module, ", ", node->name);
+	if (without_module)
+		(plan_site_count(plan) ? layout_refuse : layout_warn)(layout,
+			"%s: without the kernel module, %s: install cmirror-dkms and the headers "
+			"of the running kernel", without_module, plan_site_count(plan) ?
+			"two sites can lose writes" : "an array that hangs stops the mirrors");
+}
+
+static void node_check(struct layout *layout, const struct layout_node *node)
+{
+	const char *lvm_conf = facts_file(node->facts, LVM_CONF);
+
+	if (!doc_flag(node->facts, "is_root"))
+		layout_refuse(layout, "%s: run this command as root", node->name);
+	else if (doc_get(node->facts, "lvm_error"))
+		layout_refuse(layout, "%s: LVM does not work: %s", node->name,
+			      doc_text(node->facts, "lvm_error"));
+	else if (!doc_flag(node->facts, "uses_lvmlockd") &&
+		 text_equal(setting_get(lvm_conf, "use_lvmlockd"), "1"))
+		layout_refuse(layout, "%s: another file in /etc/lvm overrides use_lvmlockd = 1 of "
+			      "lvm.conf: remove that setting", node->name);
+	if (!doc_flag(node->facts, "has_systemd"))
+		layout_refuse(layout, "%s: setup needs systemd", node->name);
+	/* Its cluster software has to restart. */
+	DOC_EACH_MEMBER(lockspace, doc_get(node->facts, "lockspaces"))
+		if (!node->is_member && text_starts(doc_string(lockspace), "lvm_") &&
+		    strcmp(doc_string(lockspace), "lvm_global"))
+			layout_refuse(layout, "%s uses the shared VG %s outside of the cluster %s: "
+				      "deactivate it, and run vgchange --lock-stop", node->name,
+				      doc_string(lockspace) + 4, layout->plan->cluster);
+}
+
+static bool has_fence_device(const json_t *facts)
+{
+	TEXT_EACH_LINE(line, facts_file(facts, DLM_CONF))
+		if (text_starts(line, "device") || text_starts(line, "fence_all"))
+			return true;
+	return false;
+}
+
+static enum plan_fencing fencing_of(const json_t *facts)
+{
+	if (facts_have(facts, "running", "cmirror-dlmd") ||
+	    doc_is(doc_get(doc_get(facts, "units"), "cmirror-dlmd"), "state", "enabled"))
+		return FENCING_HEARTBEAT;
+	if (has_fence_device(facts))
+		return facts_have(facts, "running", "dlm_controld") ? FENCING_AGENT : FENCING_UNSET;
+	return facts_have(facts, "running", "pacemakerd") ? FENCING_PACEMAKER : FENCING_UNSET;
+}
+
+static void fencing_compare(struct layout *layout, const struct layout_node *node)
+{
+	static const char *const lines[] = {
+		[FENCING_AGENT] = "fence: AGENT", [FENCING_HEARTBEAT] = "heartbeat: DEVICE...",
+		[FENCING_PACEMAKER] = "fence: pacemaker",
+	};
+	enum plan_fencing wanted = layout->plan->fencing, running = fencing_of(node->facts);
+
+	if (wanted == FENCING_PACEMAKER &&
+	    (!node->is_member || !facts_have(node->facts, "running", "pacemakerd")))
+		layout_refuse(layout, "%s does not run Pacemaker in the cluster %s: add and start "
+			      "it with pcs or crm, and repeat this command", node->name,
+			      layout->plan->cluster);
+	else if (node->is_member && running && running != wanted)
+		layout_refuse(layout, "%s runs with another kind of fencing, which setup cannot "
+			      "change: the plan needs \"%s\"", node->name, lines[running]);
+	else if (node->is_member && !running && wanted != FENCING_PACEMAKER &&
+		 facts_have(node->facts, "running", "dlm_controld"))
+		layout_refuse(layout, "%s runs dlm_controld without a fence device: stop corosync "
+			      "on all nodes, and repeat this command", node->name);
+}
+
+static void heartbeat_check(struct layout *layout)
+{
+	const char *with_softdog = NULL, *running = NULL;
+
+	EACH_OF(node, layout, node) {
+		const json_t *watchdog = doc_get(node->facts, "watchdog");
+
+		if (!watchdog)
+			layout_refuse(layout, "%s has no %s, which heartbeat needs: load its "
+				      "driver with modprobe; see cmirror-dlmd(8)", node->name,
+				      layout->plan->watchdog ?: "watchdog");
+		if (doc_is(watchdog, "module", "softdog"))
+			text_join(&with_softdog, ", ", node->name);
+	}
+	if (with_softdog)
+		layout_warn(layout, "%s: softdog cannot reset a node whose kernel hangs or whose "
+			    "virtual machine is paused", with_softdog);
+	if (!layout->reference)
+		return;
+	running = setting_get(facts_file(layout->reference->facts, O2CB_DEFAULTS),
+			      "O2CB_HEARTBEAT_THRESHOLD") ?: "31";
+	if (strtoul(running, NULL, 10) < layout->timeouts.heartbeat_threshold &&
+	    layout->plan->failover_s)
+		layout_warn(layout, "O2CB_HEARTBEAT_THRESHOLD stays at %s, although this plan "
+			    "needs %u; see cmirror-dlmd(8)", running,
+			    layout->timeouts.heartbeat_threshold);
+	layout->timeouts.heartbeat_threshold = (unsigned int)strtoul(running, NULL, 10);
+}
+
+void layout_requirements_check(struct layout *layout)
+{
+	software_check(layout);
+	EACH_OF(node, layout, node) {
+		node_check(layout, node);
+		fencing_compare(layout, node);
+	}
+	if (layout->plan->fencing == FENCING_HEARTBEAT)
+		heartbeat_check(layout);
+	if (layout->plan->agent && plan_site_count(layout->plan))
+		layout_warn(layout, "if the fence device fails with its site, the other site waits "
+			    "for a manual confirmation; heartbeat needs none");
+}

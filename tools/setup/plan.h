@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * plan.h - the cluster that the administrator asks for. doc/setup.md specifies the file. Pure.
+ *
+ * No message repeats the value of a fence agent's argument, because it may be a password.
+ */
+#ifndef CM_SETUP_PLAN_H
+#define CM_SETUP_PLAN_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/err.h"
+#include "tools/setup/text.h"
+
+#define PLAN_NODES_MAX		31U
+#define PLAN_LUNS_MAX		128U
+#define PLAN_FILE_SYSTEMS_MAX	16U
+#define PLAN_BYTES_MAX		65536U
+
+/* Over plan->node, plan->lun or plan->file_system, or over such an array of another struct. */
+#define EACH_OF(item, owner, array) \
+	for (typeof(&(owner)->array[0]) (item) = (owner)->array; \
+	     (item) < (owner)->array + (owner)->array##_count; (item)++)
+
+/* In all of these, a text that the plan does not give is NULL, and a number 0. */
+struct plan_host {
+	const char *name;	/* for ssh */
+	const char *address;	/* on the cluster network */
+	const char *site;
+	const char *fence_args;	/* words KEY=VALUE */
+	unsigned int line;
+};
+
+struct plan_lun {
+	const char *path;
+	const char *domain;	/* a site, or the name of an array */
+	bool is_heartbeat;
+	unsigned int line;
+};
+
+struct plan_file_system {
+	const char *name, *mount_point;
+	uint64_t size_mib;
+	unsigned int line;
+};
+
+enum plan_fencing { FENCING_UNSET, FENCING_AGENT, FENCING_HEARTBEAT, FENCING_PACEMAKER };
+
+struct plan {
+	const char *cluster, *vg;
+	struct plan_host node[PLAN_NODES_MAX], quorum_device;
+	struct plan_lun lun[PLAN_LUNS_MAX];
+	struct plan_file_system file_system[PLAN_FILE_SYSTEMS_MAX];
+	unsigned int node_count, lun_count, file_system_count;
+	enum plan_fencing fencing;
+	const char *agent, *agent_args, *watchdog;
+	const char *preferred;		/* by default the first site */
+	unsigned int mirrors;		/* by default 1 */
+	bool sets_mirrors;
+	unsigned int failover_s, token_s;
+	unsigned int fencing_line, preferred_line, watchdog_line, mirrors_line;
+};
+
+/*
+ * Reads the @len bytes of a plan file, and checks it. Returns 0, or -EINVAL with the cause in @err,
+ * after "line N: " unless something is missing. @plan is undefined then.
+ */
+int plan_parse(const char *text, size_t len, struct plan *plan,
+	       struct cm_errmsg *err) CM_MUST_CHECK;
+/* The rules that span several lines. plan_parse() calls this. */
+int plan_check(struct plan *plan, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Sets @err, and returns -EINVAL. @line may be 0. */
+int plan_refuse(struct cm_errmsg *err, unsigned int line, const char *fmt, ...) CM_PRINTF(3, 4);
+
+bool plan_is_host_name(const char *name);
+unsigned int plan_site_count(const struct plan *plan);
+bool plan_has_secret(const struct plan *plan);
+/* A file's @text with asterisks for the values of arguments such as password=. */
+const char *plan_hide_arguments(const char *text);
+/* An agent's output with asterisks for the plan's passwords, wherever they stand. */
+const char *plan_hide_secrets(const struct plan *plan, const char *text);
+
+#endif

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/setup/settings.h"
+
+#include <string.h>
+
+static const char *first_word(const char *line)
+{
+	line += strspn(line, TEXT_BLANKS);
+	return text_part(line, strcspn(line, TEXT_BLANKS "\r={"));
+}
+
+const char *setting_get(const char *text, const char *key)
+{
+	const char *value = NULL;
+
+	TEXT_EACH_LINE(line, text) {
+		const char *at = strchr(line, '=');
+
+		if (at && !strcmp(first_word(line), key))
+			value = text_trim(text_part(at + 1, strcspn(at + 1, "#")), " \t\r\"'");
+	}
+	return value;
+}
+
+const char *setting_append(const char *text, const char *line)
+{
+	bool is_open = text && *text && text[strlen(text) - 1] != '\n';
+
+	return text_printf("%s%s%s\n", text ?: "", is_open ? "\n" : "", line);
+}
+
+/* @text with @new in place of the line at @start. */
+static const char *line_replace(const char *text, const char *start, const char *new)
+{
+	return text_printf("%.*s%s%s", (int)(start - text), text, new, strchrnul(start, '\n'));
+}
+
+/* The start of the last line that begins with the word @key, after a '#' if @is_comment. */
+static const char *line_find(const char *text, const char *key, bool is_comment)
+{
+	const char *start = text, *found = NULL;
+
+	TEXT_EACH_LINE(line, text) {
+		const char *at = line + strspn(line, TEXT_BLANKS);
+
+		if ((*at == '#') == is_comment && strpbrk(at, "={") &&
+		    !strcmp(first_word(at + is_comment), key))
+			found = start;
+		start = line_rest;
+	}
+	return found;
+}
+
+const char *setting_put(const char *text, const char *line)
+{
+	const char *key = first_word(line), *start = line_find(text, key, false);
+
+	if (!start)
+		return setting_append(text, line);
+	return text_equal(setting_get(text, key), setting_get(line, key)) ? text :
+	       line_replace(text, start, line);
+}
+
+const char *setting_use_lvmlockd(const char *text)
+{
+	static const char line[] = "\tuse_lvmlockd = 1";
+	const char *global = line_find(text, "global", false);
+	const char *start = line_find(text, "use_lvmlockd", false);
+
+	if (!global)
+		return setting_append(text, text_printf("global {\n%s\n}", line));
+	start = start ?: line_find(text, "use_lvmlockd", true);
+	if (start > global)
+		return line_replace(text, start, line);
+	start = strchr(global, '{');
+	return !start ? text : text_printf("%.*s\n%s%s%s", (int)(start + 1 - text), text, line,
+					   start[1] == '\n' ? "" : "\n", start + 1);
+}
+
+const char *setting_fence_devices(const char *text, const char *devices)
+{
+	const char *kept = "";
+
+	TEXT_EACH_LINE(line, text)
+		if (*first_word(line) &&
+		    !text_has_word("device connect unfence fence_all unfence_all enable_fencing "
+				   "enable_startup_fencing", first_word(line)))
+			text_add(&kept, "%s\n", line);
+	return text_printf("%s%s", kept, devices);
+}
+
+const char *setting_fstab_device(const char *text, const char *mount_point)
+{
+	TEXT_EACH_LINE(line, text) {
+		const char *rest = line, *device = text_next_word(&rest, TEXT_BLANKS);
+		const char *target = text_next_word(&rest, TEXT_BLANKS);
+
+		if (target && *device != '#' && *target == '/' &&
+		    !strcmp(text_trim(target, "/"), mount_point + 1))
+			return device;
+	}
+	return NULL;
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * settings.h - changes single settings in the text of a configuration file, and keeps the rest.
+ * A @text of NULL is an absent file. Applying a change twice gives the same text. Pure.
+ */
+#ifndef CM_SETUP_SETTINGS_H
+#define CM_SETUP_SETTINGS_H
+
+#include "tools/setup/text.h"
+
+/* The last value of @key in lines "key = value" or "KEY=value", without quotes; or NULL. */
+const char *setting_get(const char *text, const char *key);
+/* @text with @line in place of the settings of the same key, or else at its end. */
+const char *setting_put(const char *text, const char *line);
+/* lvm.conf with global/use_lvmlockd = 1. */
+const char *setting_use_lvmlockd(const char *text);
+/* dlm.conf with @devices in place of its fence devices, and with fencing turned on. */
+const char *setting_fence_devices(const char *text, const char *devices);
+/* The device that fstab mounts at @mount_point, or NULL. */
+const char *setting_fstab_device(const char *text, const char *mount_point);
+const char *setting_append(const char *text, const char *line);
+
+#endif

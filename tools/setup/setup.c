@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/setup/setup.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "tools/common/cmlvm_ask.h"
+#include "tools/setup/apply.h"
+#include "tools/setup/fence_test.h"
+#include "tools/setup/interview.h"
+#include "tools/setup/luns.h"
+#include "tools/setup/remote.h"
+
+#define UNCHANGED "nothing was changed\n"
+
+static struct plan plan;
+static struct survey survey;
+static struct layout layout;
+
+/* Prints the lines of @problems, and returns whether there are none. */
+static bool finish(const char *problems)
+{
+	(void)fflush(stdout);
+	TEXT_EACH_LINE(line, problems)
+		(void)fprintf(stderr, "cmirrorctl: %s\n", line);
+	survey_free(&survey);
+	remote_close();
+	return !problems;
+}
+
+/* The following functions return NULL, or lines with their problems. */
+
+static const char *plan_read(const char *path)
+{
+	char *text = text_alloc(PLAN_BYTES_MAX + 1);
+	FILE *file = strcmp(path, "-") ? fopen(path, "re") : stdin;
+	size_t len = file ? fread(text, 1, PLAN_BYTES_MAX + 1, file) : 0;
+	int r = !file || ferror(file) ? -errno : 0;
+	struct cm_errmsg err;
+	struct stat st;
+	bool is_public = !r && !fstat(fileno(file), &st) && S_ISREG(st.st_mode) &&
+			 st.st_mode & S_IROTH;
+
+	if (file && file != stdin)
+		(void)fclose(file);
+	if (r)
+		return text_printf("cannot read %s: %s\n", path, cm_strerror(r));
+	if (plan_parse(text, len, &plan, &err))
+		return text_printf("%s: %s\n", path, err.text);
+	if (is_public && plan_has_secret(&plan))
+		printf("Warning: %s has a password, and is readable by all users\n", path);
+	return NULL;
+}
+
+static const char *examine(void)
+{
+	const char *problems;
+
+	survey_free(&survey);
+	problems = survey_take(&plan, &survey);
+	if (problems)
+		return problems;
+	layout_make(&plan, &survey, &layout);
+	return layout.problems;
+}
+
+static const char *build(bool is_dry_run)
+{
+	const char *problems = examine();
+	struct steps steps;
+
+	if (!problems) {
+		steps = steps_of_checks(&layout);
+		problems = apply_checks(&steps);
+	}
+	if (problems)
+		return text_printf("%s" UNCHANGED, problems);
+	TEXT_EACH_LINE(line, layout.warnings)
+		printf("Warning: %s\n", line);
+	steps = steps_of_changes(&layout);
+	if (!steps.first)
+		printf("Nothing to change: the cluster matches the plan.\n");
+	if (is_dry_run) {
+		apply_show(&steps);
+		return NULL;
+	}
+	problems = apply_changes(&steps);
+	if (problems)
+		return text_printf("%sremove the cause, and repeat this command to continue\n",
+				   problems);
+	problems = apply_doctor(&layout);
+	if (problems)
+		return text_printf("%sthe cluster is set up, but the doctor finds these problems\n",
+				   problems);
+	printf("Cluster %s is ready: %u nodes, VG %s.\n", plan.cluster, plan.node_count, plan.vg);
+	return NULL;
+}
+
+/* Never replaces a file. Returns its name, or NULL with errno. */
+static const char *plan_save(const char *text)
+{
+	for (unsigned int nr = 1;; nr++) {
+		const char *path = nr == 1 ? "cluster.plan" : text_printf("cluster-%u.plan", nr);
+		int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+		bool is_written;
+
+		if (fd < 0 && errno == EEXIST)
+			continue;
+		if (fd < 0)
+			return NULL;
+		is_written = dprintf(fd, "%s", text) >= 0;
+		return !close(fd) && is_written ? path : NULL;
+	}
+}
+
+/* The answers are saved first, so that a mistake in one does not cost the others. */
+static const char *build_by_questions(bool is_dry_run)
+{
+	const char *problems, *text, *path;
+
+	if (!isatty(STDIN_FILENO))
+		return "without a terminal, setup needs a plan file; see cmirrorctl(8)\n";
+	text = interview_plan(&problems);
+	if (!text)
+		return text_printf("%s" UNCHANGED, problems);
+	path = plan_save(text);
+	if (!path)
+		return text_printf("cannot save the plan in this directory: %s\n",
+				   cm_strerror(-errno));
+	printf("\nYour answers are in %s. To use them again: cmirrorctl setup %s\n\n", path, path);
+	problems = plan_read(path) ?: build(true);
+	if (problems || is_dry_run)
+		return problems;
+	(void)fflush(stdout);
+	/* The nodes are examined again, because the answer may come hours later. */
+	return ask_yes("Make these changes") ? build(false) : UNCHANGED;
+}
+
+bool setup_build(const char *path, bool is_dry_run)
+{
+	return finish(path ? plan_read(path) ?: build(is_dry_run) : build_by_questions(is_dry_run));
+}
+
+bool setup_list_luns(char *const *names)
+{
+	struct blank_lun *luns;
+	const char *problems;
+	size_t count;
+
+	for (; *names; names++) {
+		if (!plan_is_host_name(*names) || plan.node_count == PLAN_NODES_MAX)
+			return finish(text_printf("\"%s\" cannot be a node\n", *names));
+		plan.node[plan.node_count++].name = *names;
+	}
+	problems = survey_take(&plan, &survey);
+	EACH_OF(node, &plan, node)
+		if (doc_get(survey.node[node - plan.node], "lvm_error"))
+			text_add(&problems, "%s: LVM does not work: %s\n", node->name,
+				 doc_text(survey.node[node - plan.node], "lvm_error"));
+	if (!problems) {
+		count = luns_blank(&survey, plan.node_count, &luns);
+		printf("%s", luns_table(luns, count));
+	}
+	return finish(problems);
+}
+
+static const char *victims_choose(char *const *names, host_set *victims)
+{
+	*victims = *names ? 0 : hosts_all(&layout);
+	for (; *names; names++) {
+		const struct layout_node *node = layout.node;
+
+		while (node < layout.node + layout.node_count && strcasecmp(node->name, *names))
+			node++;
+		if (node == layout.node + layout.node_count)
+			return text_printf("%s is no node of the plan\n", *names);
+		*victims |= host_of(&layout, node);
+	}
+	if (steps_of_changes(&layout).first)
+		return "the cluster differs from the plan: run cmirrorctl setup first\n";
+	return apply_doctor(&layout);
+}
+
+static const char *fencing_test(char *const *names, bool is_confirmed)
+{
+	const struct layout_node *own = NULL;
+	host_set victims = 0;
+	const char *problems = examine() ?: victims_choose(names, &victims);
+
+	(void)fflush(stdout);
+	if (!problems && !is_confirmed &&
+	    !ask_yes("Programs on a node that is reset lose their unsaved data. Reset %s in turn",
+		     hosts_text(&layout, victims)))
+		problems = "";
+	if (problems)
+		return text_printf("%sno node was reset\n", problems);
+	EACH_OF(node, &layout, node) {
+		if (!(victims & host_of(&layout, node)))
+			continue;
+		if (fence_test_is_own_node(node))
+			own = node;
+		else if ((problems = fence_test(&layout, node)))
+			return problems;
+	}
+	if (!own) {
+		printf("Fencing works for %s.\n", hosts_text(&layout, victims));
+		return NULL;
+	}
+	printf("%s is last. If its fencing works, this session ends.\n", own->name);
+	return fence_test(&layout, own);
+}
+
+bool setup_fence_test(const char *path, char *const *names, bool is_confirmed)
+{
+	return finish(plan_read(path) ?: fencing_test(names, is_confirmed));
+}
+
+bool setup_print_facts(void)
+{
+	json_auto_t *request = isatty(STDIN_FILENO) ? NULL : json_loadf(stdin, 0, NULL);
+	json_auto_t *facts = json_is_object(request) ? facts_collect(request) : NULL;
+
+	if (!facts)
+		return finish("setup facts is only for setup itself, which sends it a request\n");
+	doc_print(facts);
+	return true;
+}

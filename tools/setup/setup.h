@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * setup.h - cmirrorctl setup: builds a cluster from a plan, over ssh.
+ *
+ *	plan.h		what the administrator wants; interview.h asks for it
+ *	survey.h	what the nodes have; each reports its facts.h
+ *	layout.h	both together, and the reasons to refuse
+ *	steps.h		the checks and the changes as shell commands, which apply.h runs
+ *
+ * Each function prints its own errors, and returns whether it has succeeded.
+ */
+#ifndef CM_SETUP_SETUP_H
+#define CM_SETUP_SETUP_H
+
+#include <stdbool.h>
+
+/* Without a @path, it asks. */
+bool setup_build(const char *path, bool is_dry_run);
+/* @names end with NULL. */
+bool setup_list_luns(char *const *names);
+/* Of the named nodes, or else of all. */
+bool setup_fence_test(const char *path, char *const *names, bool is_confirmed);
+/* The node's side of a survey, from standard input to standard output. */
+bool setup_print_facts(void);
+
+#endif

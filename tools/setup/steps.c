@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/setup/steps.h"
+
+#include <string.h>
+
+host_set host_of(const struct layout *layout, const struct layout_node *node)
+{
+	return 1U << (node - layout->node);
+}
+
+host_set hosts_all(const struct layout *layout)
+{
+	return (1U << layout->node_count) - 1;
+}
+
+host_set hosts_joining(const struct layout *layout)
+{
+	host_set hosts = 0;
+
+	EACH_OF(node, layout, node)
+		hosts |= node->is_member ? 0 : host_of(layout, node);
+	return hosts;
+}
+
+const char *hosts_text(const struct layout *layout, host_set hosts)
+{
+	const char *text = "";
+
+	EACH_OF(node, layout, node)
+		if (hosts & host_of(layout, node))
+			text_join(&text, " ", node->name);
+	if (hosts & HOST_QUORUM_DEVICE)
+		text_join(&text, " ", layout->plan->quorum_device.name);
+	return text;
+}
+
+void step_add(struct steps *steps, struct step step)
+{
+	struct step *last = steps->last;
+
+	if (!step.hosts)
+		return;
+	if (last && text_equal(last->text, step.text) && text_equal(last->command, step.command) &&
+	    text_equal(last->input, step.input) && text_equal(last->diff, step.diff)) {
+		last->hosts |= step.hosts;
+		return;
+	}
+	steps->last = memcpy(text_alloc(sizeof(step)), &step, sizeof(step));
+	*(last ? &last->next : &steps->first) = steps->last;
+}
+
+const char *step_install_command(const char *path, const char *filter, bool is_secret)
+{
+	return text_printf(
+		"f=$(realpath -m %s); new=$f.setup-new; umask 022; mkdir -p \"${f%%/*}\"; "
+		"rm -f \"$new\"; umask 077; %s > \"$new\"; %s"
+		"if cmp -s \"$new\" \"$f\"; then rm \"$new\"; exit; fi; "
+		"[ ! -e \"$f\" ] || cp -p --backup=numbered \"$f\" \"$f.before-setup\"; "
+		"sync \"$new\"; mv \"$new\" \"$f\"; sync \"${f%%/*}\"", path, filter,
+		is_secret ? "" :
+		"chmod 644 \"$new\"; [ ! -e \"$f\" ] || cp -p --attributes-only \"$f\" \"$new\"; ");
+}
+
+void step_add_file(struct steps *steps, const struct layout_node *node, const char *path,
+		   const char *text)
+{
+	const char *old = facts_file(node->facts, path);
+	const char *command = step_install_command(path, "cat", !strcmp(path, DLM_CONF));
+	/* Its lines are many times the same, which makes a difference hard to read. */
+	bool shows_all = !old || (!node->is_member && !strcmp(path, COROSYNC_CONF));
+
+	if (text_equal(old, text))
+		return;
+	if (node->is_member && !strcmp(path, CM_CONF_FILE))
+		command = text_printf("mkdir -pm 700 " CM_RUN_DIR "; touch " RESTART_FLAG "; %s",
+				      command);
+	step_add(steps, (struct step){
+		.hosts = host_of(steps->layout, node), .command = command, .input = text,
+		.text = text_printf("%s %s", !old ? "create" : shows_all ? "replace" : "change",
+				    path),
+		.diff = plan_hide_arguments(text_diff(shows_all ? "" : old, text)) });
+}
+
+struct steps steps_of_changes(const struct layout *layout)
+{
+	struct steps steps = { .layout = layout };
+
+	steps_add_stops(&steps);
+	steps_add_keys(&steps);
+	steps_add_config(&steps);
+	steps_add_regions(&steps);
+	steps_add_starts(&steps);
+	steps_add_volumes(&steps);
+	return steps;
+}

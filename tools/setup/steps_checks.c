@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* steps_checks.c - what only a trial can show: fence devices, ports, and an LV's file system. */
+#include <string.h>
+
+#include "tools/setup/steps.h"
+
+#define DLM_PORT	21064U
+#define O2CB_PORT	7777U
+#define QNETD_PORT	5403U
+
+/* A refused connection has reached the host. A firewall drops it, or reports no route. */
+static void port_check(struct steps *steps, host_set from, const char *name, const char *address,
+		       unsigned int port)
+{
+	step_add(steps, (struct step){
+		.hosts = from, .text = text_printf("reach TCP port %u of %s", port, name),
+		.command = text_printf("said=$(timeout 20 bash -c ': < /dev/tcp/%s/%u' 2>&1) || "
+				       "case $said in *refused*) ;; *) said=${said##*: }; "
+				       "echo \"${said:-no answer}\" >&2; false ;; esac", address,
+				       port),
+		.advice = text_printf("check the firewall, and the address %s", address) });
+}
+
+/* A member's DLM would take the connection for that of a node, so members are not tried. */
+static void ports_check(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+
+	EACH_OF(node, layout, node) {
+		host_set others = node->is_member ? 0 : hosts_all(layout) & ~host_of(layout, node);
+
+		port_check(steps, others, node->name, node->address, DLM_PORT);
+		if (layout->plan->fencing == FENCING_HEARTBEAT &&
+		    !facts_have(node->facts, "running", "cmirror-dlmd"))
+			port_check(steps, others, node->name, node->address, O2CB_PORT);
+	}
+	if (layout->quorum_address)
+		port_check(steps, hosts_joining(layout), layout->plan->quorum_device.name,
+			   layout->quorum_address, QNETD_PORT);
+}
+
+/* Any other node may have to fence it. Status 2 means "off", but this node has just answered. */
+static void agent_check(struct steps *steps, const struct layout_node *node)
+{
+	const struct layout *layout = steps->layout;
+	const char *input = "action=status\n";
+
+	TEXT_EACH_WORD(word, steps_fence_arguments(layout, node), " ")
+		if (!text_starts(word, "delay="))
+			text_add(&input, "%s\n", word);
+	/* One at a time: a management controller accepts few sessions. */
+	EACH_OF(asker, layout, node)
+		if (asker != node)
+			step_add(steps, (struct step){
+				.hosts = host_of(layout, asker), .input = input,
+				.text = text_printf("get the power status of %s for %s", node->name,
+						    asker->name),
+				.command = layout->plan->agent,
+				.advice = text_printf("check the arguments in \"fence:\" and "
+						      "\"fence %s:\"", node->name) });
+}
+
+struct steps steps_of_checks(const struct layout *layout)
+{
+	const struct plan *plan = layout->plan;
+	struct steps steps = { .layout = layout };
+
+	ports_check(&steps);
+	EACH_OF(node, layout, node)
+		if (plan->agent)
+			agent_check(&steps, node);
+	if (plan->fencing == FENCING_PACEMAKER)
+		step_add(&steps, (struct step){
+			.hosts = 1, .text = "find a fence device in Pacemaker",
+			.command = "case $(crm_attribute -q -G -n stonith-enabled -d true) in "
+				   "[fFnN0]* | [oO][fF]*) echo 'stonith-enabled is off' >&2; "
+				   "false ;; esac",
+			.advice = "configure fencing with pcs or crm" });
+	if (layout->quorum_address && !layout->reference)
+		step_add(&steps, (struct step){
+			.hosts = HOST_QUORUM_DEVICE, .text = "use the quorum device",
+			.command = text_printf("! corosync-qnetd-tool -l -c %s 2>&1 | "
+					       "grep '^Cluster \"' >&2", plan->cluster),
+			.advice = "it serves another cluster of this name" });
+	EACH_OF(fs, plan, file_system) {
+		const char *tags = layout_lv_tags(layout, fs->name);
+		const char *path = text_printf("/dev/%s/%s", plan->vg, fs->name);
+
+		if (tags && !strstr(tags, LV_TAG_UNFORMATTED))
+			step_add(&steps, (struct step){
+				.hosts = host_of(layout, layout->reference),
+				.text = text_printf("find GFS2 on %s", path),
+				.command = text_printf("[ ! -b %s ] || blkid -p -n gfs2 %s", path,
+						       path),
+				.advice = "setup formats no existing LV: choose another name" });
+	}
+	return steps;
+}

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* steps_config.c - the configuration files of the nodes. */
+#include <string.h>
+
+#include "lib/daemon/o2cb_conf.h"
+#include "tools/setup/settings.h"
+#include "tools/setup/steps.h"
+
+#define FENCE_DELAY_S 15U
+
+const char *steps_fence_arguments(const struct layout *layout, const struct layout_node *node)
+{
+	return text_printf("%s %s", layout->plan->agent_args, node->plan->fence_args);
+}
+
+/* Two nodes without a third vote fence each other in a partition. The delay lets the first win. */
+static const char *fence_delay(const struct layout *layout, const struct layout_node *node)
+{
+	if (layout->node_count != 2 || layout->quorum_address || node != layout->node)
+		return "";
+	EACH_OF(each, layout, node)
+		if (strstr(text_printf(" %s", steps_fence_arguments(layout, each)), " delay="))
+			return "";
+	return text_printf(" delay=%u", FENCE_DELAY_S);
+}
+
+static const char *dlm_conf_of(const struct layout *layout, const struct layout_node *node)
+{
+	const struct plan *plan = layout->plan;
+	const char *devices = text_printf("device power %s%s%s\n",
+					  doc_text(doc_get(node->facts, "programs"), plan->agent),
+					  *plan->agent_args ? " " : "", plan->agent_args);
+
+	EACH_OF(each, layout, node)
+		text_add(&devices, "connect power node=%u %s%s\n", each->id, each->plan->fence_args,
+			 fence_delay(layout, each));
+	return setting_fence_devices(facts_file(node->facts, DLM_CONF), devices);
+}
+
+/* The daemons compare these settings, so a new node starts from those of the cluster. */
+static const char *cmirror_conf_of(const struct layout *layout, const struct layout_node *node)
+{
+	const struct plan *plan = layout->plan;
+	const struct layout_node *model = node->is_configured ? node : layout->reference ?: node;
+	const char *text = facts_file(model->facts, CM_CONF_FILE), *site = node->plan->site;
+	const char *timeout = setting_get(text, "no_path_timeout");
+
+	if (!timeout || !strcmp(timeout, "0") || plan->failover_s)
+		text = setting_put(text, text_printf("no_path_timeout = %u",
+						     layout->timeouts.no_path_s));
+	text = setting_put(text, "proxy_witness = 1");
+	if (site)
+		text = setting_put(text, text_printf("preferred_pv_tag = \"%s\"", site));
+	return text;
+}
+
+static const char *dlmd_defaults_of(const struct layout *layout, const struct layout_node *node)
+{
+	const char *text = facts_file(node->facts, DLMD_DEFAULTS), *devices = NULL;
+
+	/* A running daemon has what it needs, and perhaps regions that are not in the plan. */
+	if (node->is_member && facts_have(node->facts, "running", "cmirror-dlmd"))
+		return text;
+	EACH_OF(lun, layout, lun)
+		if (lun->plan->is_heartbeat)
+			text_join(&devices, " ", doc_text(lun->on[node - layout->node], "device"));
+	text = setting_put(text, text_printf("DEVICES=\"%s\"", devices));
+	return setting_put(text, text_printf("OPTIONS=\"--watchdog %s\"",
+					     doc_text(doc_get(node->facts, "watchdog"), "device")));
+}
+
+static void heartbeat_add(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	const char *cluster_conf = layout_cluster_conf(layout, NULL);
+
+	EACH_OF(node, layout, node)
+		step_add_file(steps, node, O2CB_CLUSTER_CONF, cluster_conf);
+	EACH_OF(node, layout, node) {
+		const char *text = facts_file(node->facts, O2CB_DEFAULTS);
+
+		text = setting_put(text, text_printf("O2CB_BOOTCLUSTER=%s", layout->plan->cluster));
+		text = setting_put(text, text_printf("O2CB_HEARTBEAT_THRESHOLD=%u",
+						     layout->timeouts.heartbeat_threshold));
+		step_add_file(steps, node, O2CB_DEFAULTS, text);
+	}
+	EACH_OF(node, layout, node)
+		step_add_file(steps, node, DLMD_DEFAULTS, dlmd_defaults_of(layout, node));
+	EACH_OF(node, layout, node) {
+		const char *module = doc_text(doc_get(node->facts, "watchdog"), "module");
+
+		if (*module)
+			step_add_file(steps, node, WATCHDOG_LOAD, text_printf("%s\n", module));
+	}
+}
+
+static void corosync_add(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	const char *text = !layout->reference ? corosync_conf_write(&layout->corosync) :
+		corosync_conf_extend(facts_file(layout->reference->facts, COROSYNC_CONF),
+				     &layout->corosync);
+
+	EACH_OF(node, layout, node) {
+		struct corosync_conf own;
+
+		corosync_conf_read(facts_file(node->facts, COROSYNC_CONF), &own);
+		if (!node->is_member || own.node_count != layout->node_count)
+			step_add_file(steps, node, COROSYNC_CONF, text);
+	}
+}
+
+/* corosync.conf comes last, because it makes a node count as configured. */
+void steps_add_config(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+
+	EACH_OF(node, layout, node)
+		if (!doc_flag(node->facts, "uses_lvmlockd"))
+			step_add_file(steps, node, LVM_CONF,
+				      setting_use_lvmlockd(facts_file(node->facts, LVM_CONF)));
+	EACH_OF(node, layout, node)
+		step_add_file(steps, node, CM_CONF_FILE, cmirror_conf_of(layout, node));
+	if (layout->plan->fencing == FENCING_PACEMAKER)
+		return;
+	if (layout->plan->fencing == FENCING_HEARTBEAT)
+		heartbeat_add(steps);
+	EACH_OF(node, layout, node)
+		if (layout->plan->agent)
+			step_add_file(steps, node, DLM_CONF, dlm_conf_of(layout, node));
+	corosync_add(steps);
+}

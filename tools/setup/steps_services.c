@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * steps_services.c - stops, reloads and starts the daemons.
+ *
+ * dlm_controld fences the nodes that are absent when it starts, so it starts only after corosync
+ * has found them all, and on all new nodes at once. A member's corosync and DLM never restart.
+ */
+#include <string.h>
+
+#include "tools/setup/steps.h"
+
+static const json_t *unit_of(const struct layout_node *node, const char *name)
+{
+	return doc_get(doc_get(node->facts, "units"), name);
+}
+
+/* The nodes on which the unit file of @name is in @state, or with @is false in another. */
+static host_set hosts_with(const struct layout *layout, const char *name, const char *state,
+			   bool is)
+{
+	host_set hosts = 0;
+
+	EACH_OF(node, layout, node)
+		if (doc_is(unit_of(node, name), "state", state) == is)
+			hosts |= host_of(layout, node);
+	return hosts;
+}
+
+static void systemctl_add(struct steps *steps, host_set hosts, const char *verb, const char *units)
+{
+	/* Debian's init script for corosync-qdevice has no runlevels, which fails an enable. */
+	step_add(steps, (struct step){
+		.hosts = hosts, .text = text_printf("%s %s", verb, units),
+		.command = text_printf("SYSTEMCTL_SKIP_SYSV=1 systemctl -q %s %s", verb, units),
+		.advice = text_printf("journalctl -u %s has the reason",
+				      text_part(units, strcspn(units, " "))) });
+}
+
+/* Debian starts a corosync of one node when it installs the package. */
+void steps_add_stops(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	bool has_heartbeat = layout->plan->fencing == FENCING_HEARTBEAT;
+	host_set joining = hosts_joining(layout);
+
+	systemctl_add(steps, joining, "stop", "corosync dlm lvmlocks clvmd csnapd cmirrord");
+	if (has_heartbeat) {
+		systemctl_add(steps, hosts_with(layout, "dlm", "masked", false), "mask", "dlm");
+		return;
+	}
+	systemctl_add(steps, joining & hosts_with(layout, "cmirror-dlmd", "enabled", true),
+		      "disable --now", "cmirror-dlmd");
+	systemctl_add(steps, joining & hosts_with(layout, "dlm", "masked", true), "unmask", "dlm");
+}
+
+/* A @daemon that runs without its unit is a resource of Pacemaker. Returns where they start. */
+static host_set units_start(struct steps *steps, const char *units, const char *daemon)
+{
+	const struct layout *layout = steps->layout;
+	host_set disabled = 0, stopped = 0;
+
+	EACH_OF(node, layout, node) {
+		const char *first = text_part(units, strcspn(units, " "));
+
+		if (daemon && layout->plan->fencing == FENCING_PACEMAKER &&
+		    facts_have(node->facts, "running", daemon) &&
+		    !doc_flag(unit_of(node, first), "is_active"))
+			continue;
+		TEXT_EACH_WORD(name, units, " ") {
+			if (!doc_is(unit_of(node, name), "state", "enabled"))
+				disabled |= host_of(layout, node);
+			if (!node->is_member || !doc_flag(unit_of(node, name), "is_active"))
+				stopped |= host_of(layout, node);
+		}
+	}
+	systemctl_add(steps, disabled, "enable", units);
+	systemctl_add(steps, stopped, "start", units);
+	return stopped;
+}
+
+static void members_reload(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	host_set outdated = 0, with_heartbeat = 0;
+
+	EACH_OF(node, layout, node) {
+		if (!node->is_member)
+			continue;
+		if (doc_number(node->facts, "listed") < layout->node_count)
+			outdated |= host_of(layout, node);
+		if (facts_have(node->facts, "running", "cmirror-dlmd"))
+			with_heartbeat |= host_of(layout, node);
+	}
+	systemctl_add(steps, outdated ? with_heartbeat : 0, "reload", "cmirror-dlmd");
+	step_add(steps, (struct step){
+		.hosts = hosts_first(outdated), .text = "reload corosync on all members",
+		.command = "corosync-cfgtool -R" });
+}
+
+static void corosync_start(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	host_set alone;
+
+	members_reload(steps);
+	alone = units_start(steps, "corosync", NULL);
+	EACH_OF(node, layout, node)
+		if (doc_number(node->facts, "members") != layout->node_count)
+			alone |= host_of(layout, node);
+	step_add(steps, (struct step){
+		.hosts = alone, .is_wait = true,
+		.text = text_printf("wait for all %u nodes", layout->node_count),
+		.command = text_printf("n=$(corosync-cmapctl runtime.members. | "
+				       "grep -c '= joined'); echo \"corosync has $n of them\"; "
+				       "[ $n = %u ]", layout->node_count),
+		.advice = "open UDP port 5405 between the nodes" });
+	if (layout->quorum_address)
+		step_add(steps, (struct step){
+			.hosts = units_start(steps, "corosync-qdevice", NULL), .is_wait = true,
+			.text = "wait for the quorum device",
+			.command = "corosync-qdevice-tool -s | grep '^State:.*Connected'",
+			.advice = "journalctl -u corosync-qdevice has the reason" });
+}
+
+/* One node at a time, as in an upgrade. The mirrors stay active. */
+static void daemons_restart(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	host_set changed = 0;
+
+	for (const struct step *step = steps->first; step; step = step->next)
+		if (strstr(step->command, RESTART_FLAG))
+			changed |= step->hosts;
+	EACH_OF(node, layout, node)
+		if (node->is_member && (changed & host_of(layout, node) ||
+					doc_flag(node->facts, "needs_restart")))
+			step_add(steps, (struct step){
+				.hosts = host_of(layout, node),
+				.text = text_printf("restart cmirrord, csnapd and clvmd on %s, "
+						    "with its mirrors active", node->name),
+				.command = "systemctl restart cmirrord csnapd clvmd; "
+					   "clvmd --await-quorum; rm " RESTART_FLAG });
+}
+
+/* They act only in later boots. */
+static void late_storage_enable(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	const char *vg_unit = text_printf("cmirror-vg@%s", layout->plan->vg);
+	host_set with_iscsi = 0;
+
+	EACH_OF(node, layout, node)
+		EACH_OF(lun, layout, lun)
+			if (strstr(doc_text(lun->on[node - layout->node], "ids"), "iscsi:"))
+				with_iscsi |= host_of(layout, node);
+	systemctl_add(steps, with_iscsi & hosts_with(layout, "cmirror-iscsi", "enabled", false),
+		      "enable", "cmirror-iscsi");
+	if (layout->plan->fencing != FENCING_PACEMAKER)
+		systemctl_add(steps, hosts_with(layout, vg_unit, "enabled", false), "enable",
+			      text_printf("%s.service", vg_unit));
+}
+
+void steps_add_starts(struct steps *steps)
+{
+	enum plan_fencing fencing = steps->layout->plan->fencing;
+
+	if (fencing != FENCING_PACEMAKER)
+		corosync_start(steps);
+	units_start(steps, fencing == FENCING_HEARTBEAT ? "cmirror-dlmd" : "dlm", "dlm_controld");
+	units_start(steps, "lvmlockd lvmlocks", "lvmlockd");
+	step_add(steps, (struct step){
+		.hosts = units_start(steps, "cmirrord csnapd clvmd", NULL),
+		.text = "wait for clvmd", .command = "clvmd --await-quorum",
+		.advice = "cmirrorctl doctor has the reason" });
+	daemons_restart(steps);
+	late_storage_enable(steps);
+}

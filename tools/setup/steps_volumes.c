@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* steps_volumes.c - the heartbeat regions, the VG with its domains and policy, and GFS2. */
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/mirror/failure_domain.h"
+#include "lib/mirror/vg_policy.h"
+#include "tools/setup/settings.h"
+#include "tools/setup/steps.h"
+
+#define FIRST_NODE	1U	/* the one whose survey has read both ends of the LUNs */
+#define MOUNT_OPTIONS	"noatime,_netdev,nofail,x-systemd.device-timeout=0"
+
+static const char *device_of(const struct layout_lun *lun)
+{
+	return text_quote(doc_text(lun->on[0], "device"));
+}
+
+/* NULL if there is none. */
+static const char *new_devices(const struct layout *layout, bool is_heartbeat)
+{
+	const char *devices = NULL;
+
+	EACH_OF(lun, layout, lun)
+		if (lun->is_new && lun->plan->is_heartbeat == is_heartbeat)
+			text_join(&devices, " ", device_of(lun));
+	return devices;
+}
+
+static void command_add(struct steps *steps, host_set hosts, const char *command)
+{
+	step_add(steps, (struct step){ .hosts = hosts, .text = command, .command = command });
+}
+
+void steps_add_regions(struct steps *steps)
+{
+	const char *devices = new_devices(steps->layout, true);
+
+	if (devices)
+		command_add(steps, FIRST_NODE, text_printf("cmirrorctl region create %s", devices));
+}
+
+static void vg_add(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	const char *vg = layout->plan->vg, *devices = new_devices(layout, false);
+	host_set unlocked = 0;
+
+	if (devices && !layout->vg)
+		command_add(steps, FIRST_NODE, text_printf("vgcreate --shared %s %s", vg, devices));
+	EACH_OF(node, layout, node) {
+		if (!node->is_member || !facts_have(node->facts, "lockspaces",
+						    text_printf("lvm_%s", vg)))
+			unlocked |= host_of(layout, node);
+		EACH_OF(lun, layout, lun) {
+			const json_t *device = lun->on[node - layout->node];
+
+			if (!lun->plan->is_heartbeat && doc_flag(device, "is_filtered"))
+				command_add(steps, host_of(layout, node),
+					    text_printf("lvm lvmdevices --adddev %s",
+							text_quote(doc_text(device, "device"))));
+		}
+	}
+	command_add(steps, unlocked, text_printf("vgchange --lock-start %s", vg));
+	if (devices && layout->vg)
+		command_add(steps, FIRST_NODE, text_printf("vgextend %s %s", vg, devices));
+}
+
+static bool has_tag(const struct layout *layout, const char *prefix, const char *value)
+{
+	DOC_EACH_MEMBER(tag, doc_get(layout->vg, "tags"))
+		if (value ? text_equal(doc_string(tag), text_printf("%s%s", prefix, value)) :
+			    text_starts(doc_string(tag), prefix))
+			return true;
+	return false;
+}
+
+static void domains_add(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	const struct plan *plan = layout->plan;
+	const char *done = "";
+
+	EACH_OF(first, layout, lun) {
+		const char *name = first->plan->domain, *devices = NULL;
+		bool is_declared;
+
+		if (!name || text_has_word(done, name))
+			continue;
+		text_join(&done, " ", name);
+		is_declared = has_tag(layout, DOMAIN_TAG, name) ||
+			      has_tag(layout, DOMAIN_TAG_PREFERRED, name);
+		EACH_OF(lun, layout, lun)
+			if (text_equal(lun->plan->domain, name) &&
+			    !(is_declared && facts_have(lun->on[0], "tags", name)))
+				text_join(&devices, ",", device_of(lun));
+		if (devices)
+			command_add(steps, FIRST_NODE, text_printf("cmirrorctl domain %s %s %s",
+								   plan->vg, name, devices));
+	}
+	if (plan->preferred &&
+	    !has_tag(layout, DOMAIN_TAG_PREFERRED, plan->preferred_line ? plan->preferred : NULL))
+		command_add(steps, FIRST_NODE, text_printf("cmirrorctl domain %s --prefer %s",
+							   plan->vg, plan->preferred));
+}
+
+static struct vg_policy policy_of(const struct layout *layout)
+{
+	struct vg_policy policy = { 0 };
+
+	DOC_EACH_MEMBER(tag, doc_get(layout->vg, "tags"))
+		vg_policy_add_tag(&policy, doc_string(tag));
+	return policy;
+}
+
+/* A value that the administrator has changed stays, unless the plan gives it. */
+static void policy_add(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	const struct timeouts *want = &layout->timeouts;
+	const struct plan *plan = layout->plan;
+	struct vg_policy has = policy_of(layout);
+	const char *options = NULL;
+
+	if (has.mirrors != plan->mirrors &&
+	    (plan->sets_mirrors || (!has.mirrors && !doc_get(layout->vg, "lvs"))))
+		text_add(&options, " --mirrors %u", plan->mirrors);
+	if (has.io_deadline_s != want->deadline_s && (!has.io_deadline_s || plan->failover_s))
+		text_add(&options, " --io-deadline %u", want->deadline_s);
+	if (has.fence_after_s != want->fence_after_s && (!has.fence_after_s || plan->failover_s))
+		text_add(&options, " --fence-after %u", want->fence_after_s);
+	if (options)
+		command_add(steps, FIRST_NODE,
+			    text_printf("cmirrorctl policy %s%s", plan->vg, options));
+}
+
+static const char *activation(const char *lv)
+{
+	return text_printf("[ -b /dev/%s ] || lvchange -aly %s", lv, lv);
+}
+
+/* The tag shows that the LV has never held data, so that a second run may format it. */
+static void gfs2_create(struct steps *steps, const struct plan_file_system *fs, const char *lv)
+{
+	const struct layout *layout = steps->layout;
+	const struct plan *plan = layout->plan;
+	const char *mkfs = text_printf("mkfs.gfs2 -q -O -K -p lock_dlm -t %s:%s -j %u /dev/%s",
+				       plan->cluster, fs->name, layout->node_count, lv);
+
+	if (!layout_lv_tags(layout, fs->name))
+		command_add(steps, FIRST_NODE, text_printf(
+			"lvcreate -y -m%u -L %" PRIu64 "M -n %s --addtag " LV_TAG_UNFORMATTED " %s",
+			plan->sets_mirrors ? plan->mirrors : MAX(1, policy_of(layout).mirrors),
+			fs->size_mib, fs->name, plan->vg));
+	step_add(steps, (struct step){
+		.hosts = FIRST_NODE, .text = mkfs,
+		.command = text_printf("%s; %s; lvchange --deltag " LV_TAG_UNFORMATTED " %s",
+				       activation(lv), mkfs, lv) });
+}
+
+static void mount_add(struct steps *steps, host_set hosts, const char *lv, const char *at)
+{
+	step_add(steps, (struct step){
+		.hosts = hosts, .text = text_printf("mount %s", at),
+		.command = text_printf("%s; umask 022; mkdir -p %s; systemctl daemon-reload; "
+				       "mountpoint -q %s || mount %s", activation(lv), at, at,
+				       at) });
+}
+
+/* New journals get the size of the first, not the 128 MiB that gfs2_jadd would take. */
+static void journals_add(struct steps *steps, host_set host, const char *at)
+{
+	unsigned int count = steps->layout->node_count;
+
+	step_add(steps, (struct step){
+		.hosts = host, .text = text_printf("make sure that %s has %u journals", at, count),
+		.command = text_printf(
+			"d=$(mktemp -d); mount -t gfs2meta %s $d; "
+			"set -- $(stat -c %%s $d/jindex/journal*); umount $d; rmdir $d; "
+			"[ $# -ge %u ] || gfs2_jadd -j $((%u - $#)) -J $(($1 >> 20)) %s",
+			at, count, count, at) });
+}
+
+static void file_systems_mount(struct steps *steps, const struct plan_file_system *fs, bool is_new)
+{
+	const struct layout *layout = steps->layout;
+	const char *lv = text_printf("%s/%s", layout->plan->vg, fs->name);
+	host_set mounted = 0;
+
+	EACH_OF(node, layout, node)
+		if (facts_have(node->facts, "mounts", fs->mount_point))
+			mounted |= host_of(layout, node);
+	if (mounted == hosts_all(layout))
+		return;
+	if (!is_new) {
+		mount_add(steps, mounted ? 0 : FIRST_NODE, lv, fs->mount_point);
+		mounted = mounted ?: FIRST_NODE;
+		journals_add(steps, hosts_first(mounted), fs->mount_point);
+	}
+	mount_add(steps, hosts_all(layout) & ~mounted, lv, fs->mount_point);
+}
+
+static bool is_unformatted(const struct layout *layout, const struct plan_file_system *fs)
+{
+	return strstr(layout_lv_tags(layout, fs->name) ?: LV_TAG_UNFORMATTED, LV_TAG_UNFORMATTED);
+}
+
+void steps_add_volumes(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	const struct plan *plan = layout->plan;
+
+	vg_add(steps);
+	domains_add(steps);
+	policy_add(steps);
+	EACH_OF(fs, plan, file_system)
+		if (is_unformatted(layout, fs))
+			gfs2_create(steps, fs, text_printf("%s/%s", plan->vg, fs->name));
+	EACH_OF(node, layout, node) {
+		const char *text = facts_file(node->facts, FSTAB);
+
+		EACH_OF(fs, plan, file_system)
+			if (!setting_fstab_device(text, fs->mount_point))
+				text = setting_append(text, text_printf(
+					"/dev/%s/%s %s gfs2 " MOUNT_OPTIONS " 0 0", plan->vg,
+					fs->name, fs->mount_point));
+		step_add_file(steps, node, FSTAB, text);
+	}
+	EACH_OF(fs, plan, file_system)
+		file_systems_mount(steps, fs, is_unformatted(layout, fs));
+}

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/setup/survey.h"
+
+#include <stdlib.h>
+
+#include "tools/setup/remote.h"
+
+#define SURVEY_LIMIT_S	600U
+#define NOT_FOUND	127	/* the exit status of a shell */
+#define USAGE_ERROR	2
+
+#define QUORUM_DEVICE_SURVEY \
+	"echo; ! command -v corosync-qnetd-certutil > /dev/null || printf 'installed '; " \
+	"systemctl -q is-active corosync-qnetd && systemctl -q is-enabled corosync-qnetd && " \
+	"echo running || echo stopped"
+
+static void text_append(json_t *request, const char *key, const char *text)
+{
+	if (text)
+		doc_append(doc_array(request, key), json_string(text));
+}
+
+static const char *request_of(const struct plan *plan, bool reads_ends)
+{
+	json_auto_t *request = json_object();
+	const char *text;
+	char *dump;
+
+	doc_set_text(request, "vg", plan->vg);
+	doc_set_text(request, "watchdog", plan->watchdog);
+	doc_set(request, "lists_luns", json_boolean(!plan->lun_count));
+	doc_set(request, "reads_ends", json_boolean(reads_ends));
+	EACH_OF(node, plan, node)
+		text_append(request, "names", node->address ?: node->name);
+	text_append(request, "names", plan->quorum_device.address ?: plan->quorum_device.name);
+	EACH_OF(lun, plan, lun)
+		text_append(request, "paths", lun->path);
+	TEXT_EACH_WORD(name, "corosync dlm_controld lvmlockd cmirror-dlmd corosync-qdevice "
+		       "mkfs.gfs2 ipmitool", " ")
+		text_append(request, "programs", name);
+	text_append(request, "programs", plan->agent);
+	dump = json_dumps(request, DOC_DUMP_FLAGS);
+	text = text_printf("%s", dump);
+	free(dump);
+	return text;
+}
+
+/* Returns NULL, or the problem. A login script may print something before the answer. */
+static const char *answer_take(struct remote_job *job, json_t **facts)
+{
+	const char *answer = text_last_line(job->output);
+
+	job->output = "";	/* dlm.conf must not become an error message */
+	if (job->status == NOT_FOUND)
+		return "cmirror is not installed";
+	if (job->status == USAGE_ERROR)
+		return "its cmirrorctl has no setup: upgrade cmirror there";
+	if (job->status)
+		return text_printf("cannot examine it: %s", remote_failure(job));
+	*facts = json_loads(answer, 0, NULL);
+	return doc_number(*facts, "format") == FACTS_FORMAT ? NULL :
+	       "its answer has another format: install the same release on all nodes";
+}
+
+const char *survey_take(const struct plan *plan, struct survey *survey)
+{
+	struct remote_job job[PLAN_NODES_MAX + 1];
+	const char *problems = NULL, *problem;
+	size_t count = 0;
+
+	*survey = (struct survey){ .quorum_device = "" };
+	/* The first node is the one that writes to blank LUNs. */
+	EACH_OF(node, plan, node)
+		job[count++] = (struct remote_job){ .host = node->name,
+			.command = "echo; cmirrorctl setup facts",
+			.input = request_of(plan, node == plan->node) };
+	if (plan->quorum_device.name && plan->fencing != FENCING_PACEMAKER)
+		job[count++] = (struct remote_job){ .host = plan->quorum_device.name,
+						    .command = QUORUM_DEVICE_SURVEY };
+	for (size_t i = 0; i < count; i++)
+		if ((problem = remote_connect(job[i].host)))
+			text_add(&problems, "%s: cannot log in as root with ssh: %s\n", job[i].host,
+				 problem);
+	if (problems)
+		return problems;
+	remote_run(job, count, SURVEY_LIMIT_S);
+	for (size_t i = 0; i < count; i++) {
+		if (i < plan->node_count) {
+			problem = answer_take(&job[i], &survey->node[i]);
+		} else {
+			problem = job[i].status ? remote_failure(&job[i]) : NULL;
+			survey->quorum_device = text_last_line(job[i].output);
+		}
+		if (problem)
+			text_add(&problems, "%s: %s\n", job[i].host, problem);
+	}
+	return problems;
+}
+
+void survey_free(struct survey *survey)
+{
+	for (size_t i = 0; i < PLAN_NODES_MAX; i++)
+		json_decref(survey->node[i]);
+	*survey = (struct survey){ .quorum_device = "" };
+}

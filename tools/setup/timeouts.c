@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/setup/timeouts.h"
+
+#include <sys/param.h>
+
+#include "lib/format/heartbeat.h"
+
+#define FAILOVER_DEFAULT_S	20U
+#define TOKEN_DEFAULT_S		10U
+#define DEADLINE_MARGIN_S	10U
+#define QUORUM_SYNC_MS		15000U	/* corosync-qnetd gives up a silent node after 12 s */
+#define THRESHOLD_DEFAULT	31U
+#define RESET_MS		21000U	/* the part of the dead time that follows the lease */
+
+struct timeouts timeouts_derive(const struct plan *plan)
+{
+	struct timeouts t = {
+		.token_ms = 1000 * (plan->token_s ?: TOKEN_DEFAULT_S),
+		.quorum_sync_ms = plan->quorum_device.name ? QUORUM_SYNC_MS : 0,
+		.no_path_s = plan->failover_s ?: FAILOVER_DEFAULT_S,
+	};
+	/* The token timeout, corosync's consensus of 1.2 times that, and the deciding vote. */
+	unsigned int partition_ms = t.token_ms * 22 / 10 + t.quorum_sync_ms;
+	unsigned int dead_ms;
+
+	/* An array that fails reports an error before it counts as hung. */
+	t.deadline_s = t.no_path_s + DEADLINE_MARGIN_S;
+	/* A node is given up only after both of its legs could have been. */
+	t.fence_after_s = 2 * t.deadline_s;
+	/* corosync resolves a partition in a third of it, and the lease outlasts a failover. */
+	dead_ms = MAX(3 * partition_ms, 1000 * t.deadline_s + RESET_MS);
+	t.heartbeat_threshold = MAX(THRESHOLD_DEFAULT, dead_ms / HB_BEAT_MS + 1);
+	return t;
+}
