@@ -44,7 +44,7 @@ static const struct work_ops *const workers[] = {
 	&work_lv_devices_ops, &work_rollback_ops, &work_unlocked_rollback_ops, &work_announce_ops,
 	&work_leg_change_ops, &work_freed_stores_ops, &work_lv_witness_ops, &work_copy_query_ops,
 	&work_freed_pvs_ops, &work_reused_extents_ops, &work_late_writes_ops, &work_lv_use_ops,
-	&work_command_ops,
+	&work_command_ops, &work_lv_open_ops,
 	&work_pv_identity_ops, &work_accept_pv_ops, &work_flush_ops, &work_finish_ops,
 };
 

@@ -16,7 +16,7 @@ static const struct key {
 	KEY(TEXT, "action", action), KEY(TEXT, "words", words), KEY(TEXT, "adopt", adopt),
 	KEY(TEXT, "log", log), KEY(TEXT, "leave", leave), KEY(TEXT, "source", source),
 	KEY(TEXT, "make", make), KEY(TEXT, "split", split), KEY(TEXT, "config", config),
-	KEY(TEXT, "vote", vote), KEY(TEXT, "logpvs", log_pvs),
+	KEY(TEXT, "vote", vote), KEY(TEXT, "logpvs", log_pvs), KEY(TEXT, "set", set),
 	KEY(NUMBER, "regions", region_sect), KEY(NUMBER, "wrap", wrap_region_sect),
 	KEY(NUMBER, "logextents", log_extents), KEY(NUMBER, "storelegs", store_legs),
 	KEY(FLAG, "empty", is_empty), KEY(FLAG, "mirrorlog", needs_log_copies),
@@ -42,6 +42,20 @@ int lv_change_encode(const struct lv_change *change, char request[CTL_REQ_MAX])
 				       *(const uint32_t *)at : *(const bool *)at);
 		if (value && *value)
 			r = ctl_req_add(request, CTL_REQ_MAX, key->name, value);
+	}
+	return r;
+}
+
+int lv_change_encode_set(const struct lv_change *changes, size_t count, char request[CTL_REQ_MAX])
+{
+	char key[24], member[CTL_REQ_MAX];
+	int r = 0;
+
+	(void)snprintf(request, CTL_REQ_MAX, "change-set");
+	for (size_t i = 0; !r && i < count; i++) {
+		(void)snprintf(key, sizeof(key), "%zu", i);
+		r = lv_change_encode(&changes[i], member) ?:
+		    ctl_req_add(request, CTL_REQ_MAX, key, member);
 	}
 	return r;
 }

@@ -8,6 +8,8 @@
 
 #include "lib/daemon/ctl.h"
 
+#define LV_SET_MAX 16U	/* changes with one commit */
+
 enum change_op {
 	CHANGE_OTHER,	/* an edit of the metadata, or a step of the LV's kind */
 	CHANGE_EMPTY,	/* only removes strays, and makes the tables follow the metadata */
@@ -20,6 +22,7 @@ struct lv_change {
 	enum change_op op;		/* set by lv_change_decode() */
 	const char *vg, *lv;
 	const char *kind, *action;	/* a step of that kind of LV */
+	const char *set;		/* the name of the snapshot set, in each of its changes */
 	const char *words;		/* the LVM command that makes the change */
 	const char *config;		/* the user's --config */
 	const char *adopt, *log;	/* inactive LVs that become legs, and the log */
@@ -47,6 +50,9 @@ struct lv_change {
 
 /* Writes the request. NULL texts are left out. Errors as ctl_req_add(). */
 int lv_change_encode(const struct lv_change *change, char request[CTL_REQ_MAX]) CM_MUST_CHECK;
+/* The same for changes that share one commit. Each is the value of a key that is its index. */
+int lv_change_encode_set(const struct lv_change *changes, size_t count,
+			 char request[CTL_REQ_MAX]) CM_MUST_CHECK;
 /* The texts point into @req, or are "". Fails with @err unless it is exactly one change. */
 int lv_change_decode(const struct ctl_req *req, struct lv_change *change,
 		     struct cm_errmsg *err) CM_MUST_CHECK;

@@ -5,6 +5,7 @@
 
 #define WORK_LINE_BYTES		1024
 #define WORK_ORDER_BYTES	128
+#define WORK_ARG_NEXT		"next"	/* the arguments for a further LV follow */
 
 /* READY codes that clvmd acts on; everything else is only shown. */
 #define WORK_E_NOT_YET		(-11)	/* -EAGAIN: automatic activation: try again later */

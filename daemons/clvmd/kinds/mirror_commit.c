@@ -371,6 +371,20 @@ static int check(struct work *w, struct cm_errmsg *err)
 	return r ? r : check_source(w, err);
 }
 
+int mirror_commit_check_member(struct work *w, struct cm_errmsg *err)
+{
+	int r;
+
+	memset(&commit, 0, sizeof(commit));
+	r = check(w, err);
+	w->was_synced = commit.was_synced && !w->mir->has_log;
+	if (r || !commit.is_behind)
+		return r;
+	cm_err_set(err, "plain LVM has changed %s/%s: lvchange --refresh %s/%s first", w->vg, w->lv,
+		   w->vg, w->lv);
+	return -EAGAIN;
+}
+
 /* @err: why the replacements cannot be used. @asked: the change before their edit. */
 static int removal_prepare(struct work *w, const struct leg_change *asked, struct cm_errmsg *err)
 {

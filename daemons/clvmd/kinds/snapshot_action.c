@@ -24,6 +24,7 @@ static const struct {
 	{ "extend", ACTION_EXTEND, 2 }, { "update", ACTION_UPDATE, 2 },
 	{ "reload", ACTION_RELOAD, 1 }, { "grow", ACTION_GROW, 1 }, { "merge", ACTION_MERGE, 2 },
 	{ "merged", ACTION_REMOVE, 1 }, { "prune", ACTION_PRUNE, 1 },
+	{ "rollback", ACTION_MERGE, 2 },
 };
 
 int snapshot_action_parse(const char *text, const struct mir *mir, struct snapshot_action *action,
@@ -44,6 +45,7 @@ int snapshot_action_parse(const char *text, const struct mir *mir, struct snapsh
 		cm_err_set(err, "action=%s: not an action on snapshots", text);
 		return -EINVAL;
 	}
+	action->is_strict = !strcmp(word, "rollback");
 	action->moves_data = mir->snapshot_count == (action->type == ACTION_REMOVE);
 	if (action->type == ACTION_CREATE)
 		return creation_check(mir, err);

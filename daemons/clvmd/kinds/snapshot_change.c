@@ -114,8 +114,15 @@ static int driver_check(const struct transaction *t, struct cm_errmsg *err)
 	bool is_exclusive = t->record.phase && t->record.is_exclusive;
 	bool is_creation = change.action.type == ACTION_CREATE;
 	const struct work *w = t->w;
+	struct record record;
 	int r;
 
+	if (!t->record.phase) {		/* plain LVM has activated it */
+		work_record_fill(w->mir, false, &record);
+		r = origin_lock_query(&record, &is_exclusive, err);
+		if (r)
+			return r;
+	}
 	if (change.action.type == ACTION_MERGE ||
 	    (is_creation && w->mir->snapshot_count >= CSNAP_STORES_PER_ORIGIN)) {
 		if (is_exclusive)
@@ -214,8 +221,10 @@ static int merge_suspend(struct transaction *t, struct cm_errmsg *err)
 
 	if (!r)
 		r = stack_check_closed(w->dm_uuid, err);
+	if (r == -EBUSY && change.action.is_strict)
+		cm_err_set(err, "%s/%s or its snapshot is in use", w->vg, w->lv);
 	if (r)
-		return r == -EBUSY ? 0 : r;
+		return r == -EBUSY && !change.action.is_strict ? 0 : r;
 	r = stack_origin_suspend(w, err);
 	if (!r)
 		r = dmdev_remove(named_snapshot(w->mir), REMOVE_RETRY_MS, &t->cookie, err);

@@ -116,6 +116,10 @@ static int check(struct work *w, struct cm_errmsg *err)
 {
 	int r = snapshot_action_parse(w->action, w->mir, &action, err);
 
+	if (!r && *w->change.set && action.type != ACTION_CREATE && !action.is_strict) {
+		cm_err_set(err, "action=%s cannot be part of a set", w->action);
+		r = -EINVAL;
+	}
 	if (!r)
 		r = merge_check(w, err) ?: store_check(w, err);
 	if (r)
@@ -126,23 +130,50 @@ static int check(struct work *w, struct cm_errmsg *err)
 		r = work_disks_check(w, w->mir, true, err);
 	else if (action.type == ACTION_REMOVE)
 		r = removal_check(w, err);
-	return r || !involves_data() ? r : data_ops->check(w, err);
+	if (r || !involves_data())
+		return r;
+	return *w->change.set ? mirror_commit_check_member(w, err) : data_ops->check(w, err);
 }
 
 /* ---- prepare ---- */
 
-static int merge_prepare(struct work *w, struct cm_errmsg *err)
+static int merge_edit(const struct work *w, char **text, struct cm_errmsg *err)
 {
-	char *text = NULL, *edited = NULL;
+	char *edited = NULL;
 	int r;
 
 	if (!store_source(mir_snapshot_find(w->mir, action.name))) {
 		cm_err_set(err, "cannot merge %s/%s: a PV of it is missing", w->vg, action.name);
 		return -ENODEV;
 	}
-	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
-	if (!r)
-		r = mir_edit_merge(text, w->vg, w->lv, action.name, NULL, &edited, err);
+	r = mir_edit_merge(*text, w->vg, w->lv, action.name, NULL, &edited, err);
+	if (r)
+		return r;
+	free(*text);
+	*text = edited;
+	return 0;
+}
+
+static int edit_prepare(struct work *w, struct cm_errmsg *err)
+{
+	char *text = NULL, *edited = NULL;
+	int r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
+
+	if (r)
+		return r;
+	edited = strdup(text);
+	cm_err_set(err, "out of memory");
+	r = edited ? 0 : -ENOMEM;
+	if (!r && *w->change.set && action.type == ACTION_CREATE)
+		r = snapshot_set_edit(w, &action, &edited, err);
+	for (const struct work *each = w; !r && each; each = each->next) {
+		r = snapshot_action_parse(each->action, each->mir, &action, err);
+		if (!r && action.type == ACTION_CREATE)
+			(void)snprintf(w->note, sizeof(w->note), WORK_NOTE_FREEZE);
+		if (!r)
+			r = action.type == ACTION_MERGE ? merge_edit(each, &edited, err) :
+			    snapshot_creation_edit(each, &action, &edited, err);
+	}
 	if (!r)
 		r = commit_edit_set(w, text, edited, err);
 	free(edited);
@@ -186,10 +217,8 @@ static int prepare(struct work *w, struct cm_errmsg *err)
 		return data_ops->prepare(w, err);
 	if (action.type == ACTION_PRUNE)
 		return prune_check(w, err);
-	if (action.type == ACTION_CREATE)
-		r = snapshot_creation_prepare(w, &action, err);
-	else if (action.type == ACTION_MERGE)
-		r = merge_prepare(w, err);
+	if (action.type == ACTION_CREATE || action.type == ACTION_MERGE)
+		r = edit_prepare(w, err);
 	if (!r)
 		r = commit_test(w, &size, err);
 	return r || action.type != ACTION_EXTEND ? r : extension_check(w, &size, err);
@@ -202,7 +231,7 @@ static int action_commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
 	uint64_t seqno = w->mir->seqno;
 	int r;
 
-	if (involves_data())
+	if (involves_data() && !*w->change.set)
 		return data_ops->commit(w, is_synced, err);
 	if (action.type == ACTION_PRUNE)
 		return 0;
@@ -254,4 +283,5 @@ static void settle(void)
 
 const struct commit_ops snapshot_commit_ops = {
 	.check = check, .prepare = prepare, .commit = commit, .release = release, .settle = settle,
+	.takes_sets = true,
 };

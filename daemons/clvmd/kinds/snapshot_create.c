@@ -7,15 +7,15 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/kinds/commit_log.h"
+#include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_kind.h"
-#include "daemons/clvmd/transaction/commit_steps.h"
 #include "daemons/clvmd/transaction/work_limits.h"
-#include "daemons/clvmd/worker/metadata_read.h"
 #include "lib/activate/new_log.h"
 #include "lib/device/pvdev.h"
 #include "lib/edit/mir_add_snapshot.h"
 #include "lib/edit/mir_store.h"
 #include "lib/format/snap_store.h"
+#include "lib/metadata/snapshot_set.h"
 #include "lib/mirror/offline_pvs.h"
 #include "lib/mirror/pv_arrays.h"
 #include "lib/mirror/vg_policy.h"
@@ -143,32 +143,78 @@ static int mirrored_prepare(const struct work *w, const char *name, char **text,
 	return store_prepare(w, name, *text, "", err);
 }
 
-int snapshot_creation_prepare(struct work *w, const struct snapshot_action *action,
-			      struct cm_errmsg *err)
+static const char *store_find(const struct work *w, struct cm_errmsg *err)
 {
-	char *text = NULL, *edited = NULL;
-	const char *cow = NULL;
-	int r;
-
 	for (uint32_t i = 0; i < w->mir->stray_count; i++)
 		if (strstr(w->mir->stray[i], MIR_NEW_COW) &&
 		    strstr(w->change.make, w->mir->stray[i]))
-			cow = w->mir->stray[i];
-	if (!cow) {
-		cm_err_set(err, "make= has not created %s" MIR_NEW_COW "N", w->lv);
-		return -EINVAL;
+			return w->mir->stray[i];
+	cm_err_set(err, "make= has not created %s" MIR_NEW_COW "N", w->lv);
+	return NULL;
+}
+
+int snapshot_creation_edit(const struct work *w, const struct snapshot_action *action, char **text,
+			   struct cm_errmsg *err)
+{
+	const char *cow = store_find(w, err);
+	char *edited = NULL;
+	int r = !cow ? -EINVAL : mir_edit_snapshot(*text, w->vg, w->lv, cow, action->name,
+						   action->chunk_sect, &edited, err);
+
+	if (r)
+		return r;
+	free(*text);
+	*text = edited;
+	return w->change.store_legs ? mirrored_prepare(w, action->name, text, err) :
+				      store_prepare(w, action->name, *text, "", err);
+}
+
+/* Each node has checked its limits for one more store only. */
+static int set_check(struct work *w, uint32_t count, uint32_t chunk_sect,
+		     const struct vg_model *model, struct cm_errmsg *err)
+{
+	uint64_t total_sect = 0;
+	int r = 0;
+
+	if (snapshot_set_exists(model, w->change.set)) {
+		cm_err_set(err, "snapshot set %s/%s exists already", w->vg, w->change.set);
+		return -EEXIST;
 	}
-	r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
-	if (!r)
-		r = mir_edit_snapshot(text, w->vg, w->lv, cow, action->name, action->chunk_sect,
-				      &edited, err);
-	if (!r)
-		r = w->change.store_legs ? mirrored_prepare(w, action->name, &edited, err) :
-					   store_prepare(w, action->name, edited, "", err);
-	if (!r)
-		r = commit_edit_set(w, text, edited, err);
-	(void)snprintf(w->note, sizeof(w->note), WORK_NOTE_FREEZE);
-	free(edited);
-	free(text);
+	for_each_work(each, w) {
+		const char *cow = store_find(each, err);
+
+		if (!cow)
+			return -EINVAL;
+		total_sect += vg_model_lv(model, cow).bytes / 512;
+		r = r ?: work_limits_check_store(each, chunk_sect, total_sect, err);
+	}
+	return r ?: cluster_check_node(count, err) == -E2BIG ? -E2BIG : 0;
+}
+
+int snapshot_set_edit(struct work *w, const struct snapshot_action *action, char **text,
+		      struct cm_errmsg *err)
+{
+	struct vg_model *model = vg_model_parse(*text, w->vg, err);
+	struct snapshot_set_tags tags;
+	uint32_t count = 0;
+	int r;
+
+	for_each_work(each, w)
+		count++;
+	r = model ? set_check(w, count, action->chunk_sect, model, err) : -EBADMSG;
+	vg_model_free(model);
+	tags = snapshot_set_tags(w->vg, w->change.set, count);
+	for (const struct work *each = w; !r && each; each = each->next) {
+		const struct lv_word words[] = {
+			{ "tags", tags.name, true }, { "tags", tags.size, true }, { 0 },
+		};
+		char *tagged = NULL;
+
+		r = mir_edit_lv_words(*text, w->vg, store_find(each, err), words, &tagged, err);
+		if (!r) {
+			free(*text);
+			*text = tagged;
+		}
+	}
 	return r;
 }

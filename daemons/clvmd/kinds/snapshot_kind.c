@@ -3,6 +3,7 @@
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
@@ -211,6 +212,19 @@ static const struct layer_ops layer_ops = {
 	.stop = stop, .take_over = take_over, .share = share, .update_limits = stack_limits_update,
 	.store_changed = stack_store_changed,
 };
+
+static int lv_open(struct work *w, struct cm_errmsg *err)
+{
+	int r = -EINVAL;
+
+	cm_err_set(err, "malformed request");
+	if (w->words && cvw_dm_uuid_is_valid(w->words))
+		r = stack_check_closed(w->words, err) ?: check_closed(w->words, err);
+	(void)snprintf(w->note, sizeof(w->note), "%s", r == -EBUSY ? "open" : "");
+	return r == -EBUSY ? 0 : r;
+}
+
+const struct work_ops work_lv_open_ops = { .verb = "lv-open", .prepare = lv_open };
 
 const struct lv_kind snapshot_kind = {
 	.name = SNAPSHOT_KIND_NAME, .describes = describes, .runs = stack_exists,

@@ -14,7 +14,7 @@
 #include "daemons/clvmd/common/worker_lines.h"
 #include "lib/daemon/loop.h"
 
-#define CHILD_ARGS_MAX	40
+#define CHILD_ARGS_MAX	256
 #define CHILD_LINE_MAX	WORK_LINE_BYTES
 
 struct child {

@@ -5,6 +5,7 @@
  *	host.c       views, messages in, who is active where
  *	host_op.c    operations that this node leads: lock, prepare, go or undo, reply
  *	host_change.c operations that change the metadata in between: the leader's further stages
+ *	host_set.c   changes of several LVs with one commit
  *	host_part.c  this node's part in an operation, led here or elsewhere
  *	host_auto.c  what this node should have active and has not
  *	host_repair.c what has lost a leg or its log for good
@@ -91,8 +92,11 @@ struct change {
 	char missing[4096];		/* disks that nodes do not see: "NODE UUID UUID;" */
 	char limits[DEVICE_LIMITS_BYTES];	/* of the devices on all nodes */
 	bool has_made;			/* new parts are there, or may be */
-	struct child commit;
-	struct op *op;
+	struct change *first, *next;	/* of its set; a single change is its own first */
+	struct lv_set *set;		/* or NULL */
+	struct child commit;		/* these three: of the first only */
+	bool is_aborted, is_committing;
+	struct op *op;			/* from change_try() until it ends */
 	struct host *host;
 	int code;			/* of the command; with text */
 	uint64_t room_sect;		/* its log is too small for a mirror so long */
@@ -356,6 +360,8 @@ bool lock_is_any(struct host *h);
 /* ---- host_change.c ---- */
 /* Copies @asked into @c. */
 int change_set(struct change *c, const struct lv_change *asked, struct cm_errmsg *err);
+/* Undoes the changes of its set that wait. The others follow when their present stage ends. */
+void change_abort(struct change *c);
 /* All are prepared: have the stock command tried, then GO. */
 void change_try(struct host *h, struct op *op);
 /* Ask the next node to freeze, or send GO. */
@@ -363,8 +369,17 @@ void change_freeze(struct host *h, struct op *op);
 /* All have suspended: have it run, then RESUME. */
 void change_commit(struct host *h, struct op *op);
 /* What it printed, to the connection. */
-void change_reply(const struct op *op);
+void change_reply(const struct change *c, struct ctl_conn *conn);
 void change_free(struct op *op);
+
+/* ---- host_set.c ---- */
+/* Takes over the changes, also after an error. Returns as op_start(). */
+int set_start(struct host *h, struct ctl_conn *conn, struct change **changes, uint32_t count,
+	      struct cm_errmsg *err) CM_MUST_CHECK;
+/* The change before @c is prepared. */
+void set_continue(struct change *c);
+/* The operation of a member has ended. After the last, this replies and frees them all. */
+void set_release(struct lv_set *set);
 
 /* ---- host_part.c ---- */
 void part_message(struct host *h, uint32_t from, const struct cvw_msg *msg);

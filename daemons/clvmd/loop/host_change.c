@@ -9,6 +9,8 @@
  *
  * From the commit on no node's failure matters: the metadata decide, for the dead and the late,
  * too.
+ *
+ * The changes of a set (host_set.c) share that worker, and wait for each other after every stage.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -20,6 +22,16 @@
 #include "lib/daemon/lg.h"
 
 #define SUSPEND_S 30u	/* the others wait for the slowest */
+
+#define for_each_member(m, c) for (struct change *(m) = (c)->first; (m); (m) = (m)->next)
+
+/* The arguments of the commit worker for one change. */
+struct commit_args {
+	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
+	char provider[64], lost[CVW_TEXT_BYTES + 8], view[HOST_NODES_MAX * 12 + 8];
+	char missing[sizeof(((struct change *)0)->missing) + 16], limits[DEVICE_LIMITS_BYTES + 8];
+	char request[CTL_REQ_MAX + 8];
+};
 
 static void on_line(void *ctx, char *line);
 static void on_end(void *ctx);
@@ -55,37 +67,79 @@ int change_set(struct change *c, const struct lv_change *asked, struct cm_errmsg
 	int r = lv_change_encode(asked, c->parsed);
 	struct ctl_req req;
 
+	c->first = c;
 	cm_err_set(err, "the request is too long");
 	if (!r)
 		r = ctl_req_parse(c->parsed, &req, err);
 	return r ? r : lv_change_decode(&req, &c->asked, err);
 }
 
-static int worker_start(struct host *h, struct op *op)
+/* Appends them at *@end. */
+static int args_build(const struct change *c, struct commit_args *a, const char ***end)
 {
-	struct change *c = op->change;
-	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
-	char provider[64], lost[sizeof(c->lost) + 8], view[HOST_NODES_MAX * 12 + 8];
-	static char missing[sizeof(c->missing) + 16], limits[sizeof(c->limits) + 8];
-	static char request[CTL_REQ_MAX + 8] = "change=";
+	const struct op *op = c->op;
 	const char *const args[] = {
-		"commit", arg_build(vg, sizeof(vg), "vg", op->vg),
-		arg_build(lv, sizeof(lv), "lv", op->lv),
-		arg_build(uuid, sizeof(uuid), "dm_uuid", op->dm_uuid),
-		arg_build(provider, sizeof(provider), "provider", h->provider),
-		arg_build(lost, sizeof(lost), "lost", c->lost),
-		arg_build(missing, sizeof(missing), "missing", c->missing),
-		arg_build(limits, sizeof(limits), "limits", c->limits),
+		c == c->first ? "commit" : WORK_ARG_NEXT,
+		arg_build(a->vg, sizeof(a->vg), "vg", op->vg),
+		arg_build(a->lv, sizeof(a->lv), "lv", op->lv),
+		arg_build(a->uuid, sizeof(a->uuid), "dm_uuid", op->dm_uuid),
+		arg_build(a->provider, sizeof(a->provider), "provider", c->host->provider),
+		arg_build(a->lost, sizeof(a->lost), "lost", c->lost),
+		arg_build(a->missing, sizeof(a->missing), "missing", c->missing),
+		arg_build(a->limits, sizeof(a->limits), "limits", c->limits),
 		op->flags & CVW_F_REFORMAT ? "reformat=1" : "reformat=0",
-		view_build(view, sizeof(view), op), request,
-		c->was_whole ? "whole=1" : "whole=0", NULL,
+		view_build(a->view, sizeof(a->view), op),
+		arg_build(a->request, sizeof(a->request), "change", ""),
+		c->was_whole ? "whole=1" : "whole=0",
 	};
 
-	c->op = op;
-	c->host = h;
-	c->has_made = *c->asked.make;
-	return lv_change_encode(&c->asked, request + strlen("change=")) ?:
-	       child_start(&c->commit, h->loop, args, on_line, on_end, c);
+	_Static_assert(LV_SET_MAX * (sizeof(args) / sizeof(*args)) < CHILD_ARGS_MAX, "no room");
+	for (size_t i = 0; i < CM_ARRAY_COUNT(args); i++)
+		*(*end)++ = args[i];
+	return lv_change_encode(&c->asked, a->request + strlen(a->request));
+}
+
+static int worker_start(struct change *first)
+{
+	struct commit_args *texts = calloc(first->set ? LV_SET_MAX : 1, sizeof(*texts));
+	const char *args[CHILD_ARGS_MAX] = { NULL }, **end = args;
+	struct commit_args *text = texts;
+	int r = texts ? 0 : -ENOMEM;
+
+	for_each_member(m, first) {
+		m->has_made = *m->asked.make;
+		r = r ?: args_build(m, text++, &end);
+	}
+	if (!r)
+		r = child_start(&first->commit, first->host->loop, args, on_line, on_end, first);
+	free(texts);
+	return r;
+}
+
+void change_abort(struct change *c)
+{
+	if (c->first->is_aborted)
+		return;
+	c->first->is_aborted = true;
+	child_order(&c->first->commit, "undo");
+	for_each_member(m, c)
+		if (m->op && (m->op->state == OP_TRY || m->op->state == OP_COMMIT))
+			op_undo(m->host, m->op);
+}
+
+/* Ends a stage. Returns whether all changes of the set have now reached @state. */
+static bool arrive(struct host *h, struct op *op, enum op_state state)
+{
+	if (op->change->first->is_aborted) {
+		op_undo(h, op);
+		return false;
+	}
+	op_stage(h, op, state, 0);
+	op->deadline_ms = LOOP_NEVER;	/* the others, and the worker, have their own */
+	for_each_member(m, op->change)
+		if (!m->op || m->op->state != state)
+			return false;
+	return true;
 }
 
 /* "PARTS" or "PARTS (the other legs have all data)", of which that is cut off. */
@@ -156,22 +210,28 @@ void change_try(struct host *h, struct op *op)
 {
 	struct change *c = op->change;
 
-	op_stage(h, op, OP_TRY, 0);
-	op->deadline_ms = LOOP_NEVER;	/* the worker has its own */
+	c->op = op;
+	c->host = h;
+	if (!arrive(h, op, OP_TRY) && c->first->is_aborted)
+		return;
 	if (c->asked.is_unasked && !c->code)
 		c->code = lost_agree(h, op);
 	else
 		missing_collect(h, op);
-	if (!c->code && !worker_start(h, op))
-		return;
-	failed(c, -EAGAIN, "cannot start a process to change the metadata");
-	op_undo(h, op);
+	if (!c->code && c->next) {
+		set_continue(c->next);
+	} else if (c->code || worker_start(c->first)) {
+		failed(c, -EAGAIN, "cannot start a process to change the metadata");
+		op_undo(h, op);
+	}
 }
 
-static void suspend_all(struct host *h, struct op *op)
+static void suspend_all(const struct change *c)
 {
-	op_go(h, op);
-	op_stage(h, op, OP_GO, SUSPEND_S);
+	for_each_member(m, c) {
+		op_go(m->host, m->op);
+		op_stage(m->host, m->op, OP_GO, SUSPEND_S);
+	}
 }
 
 /* In turn, because a second freeze of GFS2 would wait for the end of the first. */
@@ -182,8 +242,9 @@ void change_freeze(struct host *h, struct op *op)
 
 	if (c->freeze_count && !strcmp(next[-1].text, WORK_NOTE_FROZEN))
 		c->freezer = next[-1].nodeid;
-	if (c->freezer || c->freeze_count == op->node_count) {
-		suspend_all(h, op);
+	if (c->freezer || c->freeze_count == op->node_count || c->first->is_aborted) {
+		if (arrive(h, op, OP_TRY))
+			suspend_all(c);
 		return;
 	}
 	c->freeze_count++;
@@ -220,35 +281,50 @@ static bool is_safe_to_commit(const struct host *h, struct op *op)
 
 void change_commit(struct host *h, struct op *op)
 {
+	struct change *first = op->change->first;
 	bool has_doubt = false;
 
-	if (!child_is_running(&op->change->commit)) {	/* on_end() has left it to us */
+	if (!arrive(h, op, OP_COMMIT))
+		return;
+	if (!child_is_running(&first->commit)) {	/* on_end() has left it to us */
 		failed(op->change, -EIO, "the worker died before it changed anything");
 		op_undo(h, op);
 		return;
 	}
-	if (!is_safe_to_commit(h, op)) {
-		op_undo(h, op);
-		return;
+	for_each_member(m, first) {
+		if (!is_safe_to_commit(h, m->op)) {
+			op_undo(h, m->op);
+			return;
+		}
+		for (uint32_t i = 0; i < m->op->node_count; i++)
+			has_doubt |= !strcmp(m->op->node[i].text, WORK_NOTE_DOUBT) ||
+				     !strcmp(m->op->node[i].text, WORK_NOTE_HANGING);
 	}
-	op_stage(h, op, OP_COMMIT, 0);
-	op->deadline_ms = LOOP_NEVER;
-	for (uint32_t i = 0; i < op->node_count; i++)
-		has_doubt |= !strcmp(op->node[i].text, WORK_NOTE_DOUBT) ||
-			     !strcmp(op->node[i].text, WORK_NOTE_HANGING);
-	child_order(&op->change->commit, has_doubt ? "go 1" : "go");
+	first->is_committing = true;
+	child_order(&first->commit, has_doubt ? "go 1" : "go");
 }
 
 /* ---- what the worker says ---- */
 
-static void resume_all(struct host *h, struct op *op, bool is_synced, uint64_t seqno)
+/* @synced: a bit for each change of the set. */
+static void resume_all(const struct change *c, unsigned int synced, uint64_t seqno)
 {
-	struct cvw_msg msg = { .type = CVW_RESUME, .op = op->id, .seqno = seqno,
-			       .flags = is_synced ? CVW_F_SYNC : 0 };
+	for_each_member(m, c) {
+		struct cvw_msg msg = { .type = CVW_RESUME, .op = m->op->id, .seqno = seqno,
+				       .flags = synced & 1 ? CVW_F_SYNC : 0 };
 
-	op_move_all(op, NODE_DONE, NODE_GOING);
-	host_send(h, &msg);
-	op_stage(h, op, OP_RESUME, op->timeout_s);
+		synced >>= 1;
+		op_move_all(m->op, NODE_DONE, NODE_GOING);
+		host_send(m->host, &msg);
+		op_stage(m->host, m->op, OP_RESUME, m->op->timeout_s);
+	}
+}
+
+static void sweep_all(const struct change *c)
+{
+	for_each_member(m, c)
+		if (m->op)
+			sweep_want(m->host, m->op->vg, m->op->lv, m->op->dm_uuid);
 }
 
 static void on_ready(struct change *c, int code, const char *text)
@@ -261,30 +337,30 @@ static void on_ready(struct change *c, int code, const char *text)
 		failed(c, code, text);
 	if (code == WORK_E_ABSENT)
 		host_absent_explain(c->host, c->text);
-	if (code == WORK_E_FOREIGN)
+	if (code == WORK_E_FOREIGN && !c->set)
 		host_mirror_note(c->host, op->dm_uuid, "not changed: %s", text);
-	c->has_made &= !code;		/* then it has removed them, or said so */
-	if (code || c->asked.is_test) {
+	for_each_member(m, c)
+		m->has_made &= !code;	/* then it has removed them, or said so */
+	if (code || c->asked.is_test)
 		op_undo(c->host, op);
-		return;
-	}
-	if (!strcmp(text, WORK_NOTE_FREEZE))
-		change_freeze(c->host, op);
+	else if (strcmp(text, WORK_NOTE_FREEZE) != 0)
+		suspend_all(c);
 	else
-		suspend_all(c->host, op);
+		for_each_member(m, c)
+			change_freeze(m->host, m->op);
 }
 
 static void on_done(struct change *c, int code, const char *text)
 {
 	unsigned long long seqno = 0;
 	struct op *op = c->op;
-	int is_synced = 0;
+	unsigned int synced = 0;
 
 	if (op->state != OP_COMMIT)
 		return;
 	if (!code) {
-		(void)sscanf(text, "%d %llu", &is_synced, &seqno);
-		resume_all(c->host, op, is_synced, seqno);
+		(void)sscanf(text, "%u %llu", &synced, &seqno);
+		resume_all(c, synced, seqno);
 		return;
 	}
 	if (code != -ECANCELED)		/* else the command found nothing to do */
@@ -313,7 +389,7 @@ static void on_line(void *ctx, char *line)
 	} else if (!strncmp(line, "line ", 5)) {
 		line_keep(c, line + 5);
 	} else if (!strcmp(line, WORK_LINE_STRAYS)) {
-		sweep_want(c->host, c->op->vg, c->op->lv, c->op->dm_uuid);
+		sweep_all(c);
 	} else if (sscanf(line, "room %" SCNu64 " %" SCNu32, &c->room_sect,
 			  &c->room_region_sect) == 2) {
 		return;
@@ -336,39 +412,39 @@ static void on_end(void *ctx)
 	struct change *c = ctx;
 
 	if (c->op->state != OP_UNDO && c->op->state != OP_RESUME)
-		sweep_want(c->host, c->op->vg, c->op->lv, c->op->dm_uuid);
+		sweep_all(c);
 	if (c->op->state == OP_TRY) {
 		failed(c, -EIO, "the worker died");
 		op_undo(c->host, c->op);
-	} else if (c->op->state == OP_COMMIT) {
+	} else if (c->op->state == OP_COMMIT && c->is_committing) {
 		failed(c, -EIO, "the worker died while it changed the metadata: check the result "
 		       "with lvs -a");
-		resume_all(c->host, c->op, false, 0);
+		resume_all(c, 0, 0);
 	}
 }
 
 /* ---- the end ---- */
 
-void change_reply(const struct op *op)
+void change_reply(const struct change *c, struct ctl_conn *conn)
 {
-	const struct change *c = op->change;
-
-	if (!c)
-		return;
 	for (size_t at = 0; at < c->lines_bytes; at += strlen(c->lines + at) + 1)
-		ctl_put(op->conn, "line", "%s", c->lines + at);
+		ctl_put(conn, "line", "%s", c->lines + at);
 	if (c->room_region_sect)
-		ctl_put(op->conn, "room", "%" PRIu64 " %" PRIu32, c->room_sect,
-			c->room_region_sect);
+		ctl_put(conn, "room", "%" PRIu64 " %" PRIu32, c->room_sect, c->room_region_sect);
 	if (c->lines_bytes || c->room_region_sect)
-		ctl_next_object(op->conn);
+		ctl_next_object(conn);
 }
 
 void change_free(struct op *op)
 {
-	if (!op->change)
+	struct change *c = op->change;
+
+	if (!c)
 		return;
-	child_forget(&op->change->commit);
-	free(op->change);
+	child_forget(&c->commit);
 	op->change = NULL;
+	if (c->set)
+		set_release(c->set);
+	else
+		free(c);
 }

@@ -238,6 +238,69 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 	return change;
 }
 
+static int cluster_check(struct host *h, uint8_t verb, uint8_t flags, struct cm_errmsg *err)
+{
+	if (!h->has_view) {
+		cm_err_set(err, "clvmd is still joining the cluster: try again");
+		return -EAGAIN;
+	}
+	/* Locks are not granted now: lvm and lvmlockd would wait for as long. */
+	if (!host_is_quorate(h)) {
+		cm_err_set(err, "%s: no quorum: start more nodes of the cluster%s",
+			   clu_node_name(h->clu, clu_nodeid(h->clu)),
+			   verb == CVW_DEACTIVATE ?
+				   ", or deactivate on this node alone (lvchange -aln)" : "");
+		return CM_E_CLU_NO_QUORUM;
+	}
+	/* Some node would not understand what it is asked; this one alone needs nobody. */
+	if (*h->refused && flags & CVW_F_ALL) {
+		cm_err_set(err, "%s", h->refused);
+		return CM_E_CLU_VERSION;
+	}
+	return 0;
+}
+
+static struct change *member_read(const struct host *h, const char *text, struct cm_errmsg *err)
+{
+	char request[CTL_REQ_MAX];
+	struct ctl_req req;
+	const char *name;
+
+	(void)snprintf(request, sizeof(request), "%s", text);
+	if (ctl_req_parse(request, &req, err) || name_get(&req, "vg", &name, err) ||
+	    name_get(&req, "lv", &name, err) || name_get(&req, "set", &name, err))
+		return NULL;
+	return change_read(h, &req, err);
+}
+
+static void on_change_set(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	struct change *changes[LV_SET_MAX];
+	struct cm_errmsg err;
+	uint32_t count = 0;
+	char key[16] = "0";
+	int r = cluster_check(h, CVW_CHANGE, CVW_F_ALL, &err);
+
+	while (!r && ctl_req_get(req, key)) {
+		struct change *c = NULL;
+
+		cm_err_set(&err, "a set has at most %u LVs", LV_SET_MAX);
+		if (count < LV_SET_MAX)
+			c = member_read(h, ctl_req_get(req, key), &err);
+		if (c)
+			changes[count++] = c;
+		else
+			r = -EINVAL;
+		(void)snprintf(key, sizeof(key), "%u", count);
+	}
+	while (r && count)
+		free(changes[--count]);
+	if (!r)
+		r = set_start(h, conn, changes, count, &err);
+	if (r)
+		refuse(conn, r, err.text);
+}
+
 static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *req, uint8_t verb)
 {
 	struct op_ask ask = { .verb = verb, .conn = conn, .hooks.succeeded = format_after_refresh };
@@ -258,23 +321,8 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 		r = alone_start(h, &ask, &err);
 		goto out;
 	}
-	if (!r && !h->has_view) {
-		r = -EAGAIN;
-		cm_err_set(&err, "clvmd is still joining the cluster: try again");
-	}
-	/* Locks are not granted now: lvm and lvmlockd would wait for as long. */
-	if (!r && !host_is_quorate(h)) {
-		r = CM_E_CLU_NO_QUORUM;
-		cm_err_set(&err, "%s: no quorum: start more nodes of the cluster%s",
-			   clu_node_name(h->clu, clu_nodeid(h->clu)),
-			   verb == CVW_DEACTIVATE ?
-				   ", or deactivate on this node alone (lvchange -aln)" : "");
-	}
-	/* Some node would not understand what it is asked; this one alone needs nobody. */
-	if (!r && *h->refused && ask.flags & CVW_F_ALL) {
-		r = CM_E_CLU_VERSION;
-		cm_err_set(&err, "%s", h->refused);
-	}
+	if (!r)
+		r = cluster_check(h, verb, ask.flags, &err);
 	/* What is active needs no metadata to be taken down, nor a volume group that can still be
 	 * read. */
 	m = !r && ask.verb != CVW_ACTIVATE ? host_mirror_by_name(h, ask.vg, ask.lv) : NULL;
@@ -427,6 +475,10 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		command_control(h, conn, req);
 		return;
 	}
+	if (!strcmp(req->verb, "change-set")) {
+		on_change_set(h, conn, req);
+		return;
+	}
 	if (!strcmp(req->verb, "survey")) {
 		survey_start(h, conn, req);
 		return;
@@ -446,5 +498,5 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		}
 	}
 	refuse(conn, -EOPNOTSUPP, "unknown request: activate, deactivate, refresh, initlog, "
-	       "change, monitor, peers, request, snapshot-mark, status, survey");
+	       "change, change-set, monitor, peers, request, snapshot-mark, status, survey");
 }

@@ -445,7 +445,8 @@ static void reply(struct host *h, const struct op *op, int code, const char *tex
 		ctl_error(op->conn, code == -ECONNREFUSED ? -ESRCH : code, "%s", text);
 	else
 		ctl_ok(op->conn);
-	change_reply(op);
+	if (op->change)
+		change_reply(op->change, op->conn);
 	for (uint32_t i = 0; i < op->node_count; i++) {
 		const struct op_node *node = &op->node[i];
 

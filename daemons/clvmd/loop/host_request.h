@@ -9,6 +9,7 @@
  *	heal-yield VG		heal_pause.c
  *	late-writes VG PV_UUID	late_writes.c
  *	leg-change DM_UUID ACTION	work_leg_change.c
+ *	lv-open DM_UUID		snapshot_kind.c
  *	lv-use DM_UUID		work_command.c
  *	lv-witness LV VERSION	lv_witness.c
  *	metadata-seen VG VERSION	metadata_peers.c

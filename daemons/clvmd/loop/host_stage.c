@@ -35,9 +35,9 @@ static void change_undo(struct op *op)
 
 	if (!c)
 		return;
-	child_order(&c->commit, "undo");
 	if (c->has_made)
 		sweep_want(c->host, op->vg, op->lv, op->dm_uuid);
+	change_abort(c);
 }
 
 void op_undo(struct host *h, struct op *op)
@@ -45,7 +45,7 @@ void op_undo(struct host *h, struct op *op)
 	/* Also those that did not answer in time: they read it when they get there. */
 	op_move_all(op, NODE_READY, NODE_UNDOING);
 	op_move_all(op, NODE_DONE, NODE_UNDOING);
-	change_undo(op);
 	op_order(h, op, CVW_UNDO);
 	op_stage(h, op, OP_UNDO, op->timeout_s);
+	change_undo(op);
 }

@@ -54,6 +54,8 @@ struct commit_ops {
 	void (*release)(bool is_committed);
 	/* When nothing is suspended any more. */
 	void (*settle)(void);
+	/* check() is then called for each LV of a set, and the others once, for the first. */
+	bool takes_sets;
 };
 
 /* The devices that a kind stacks on the LV's segments, in activation and deactivation. */
@@ -94,6 +96,8 @@ struct lv_kind {
 extern const struct lv_kind mirror_kind;
 extern const struct change_ops mirror_change_ops;
 extern const struct commit_ops mirror_commit_ops;
+/* In place of its operations, for an LV of a set whose legs stay. Sets w->was_synced. */
+int mirror_commit_check_member(struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 
 const struct lv_kind *lv_kind_of(const struct mir *mir);
 const struct lv_kind *lv_kind_running(const char *dm_uuid);

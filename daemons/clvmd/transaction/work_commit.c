@@ -6,6 +6,8 @@
  *	prepare		VG lock ex; new parts; the command with --test		"ready 0"
  *	"go"		every node has suspended the mirror: the command	"done 0"
  *	anything else	the lock goes back, nothing has happened
+ *
+ * The LVs of a set are checked, and get their new parts, one by one. The kind then makes one edit.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -25,14 +27,14 @@ static const struct lv_kind *kind = &mirror_kind;
  * is called so; t2: all have suspended the mirror, and the command, which knows names only, reduces
  * the other one. So the name has to be what it was when somebody typed it.
  */
-static int find_by_name(struct work *w, struct cm_errmsg *err)
+static int find_by_name(struct work *w, bool has_lock, struct cm_errmsg *err)
 {
 	char typed[CVW_NAME_BYTES];
 	int r;
 
 	memcpy(typed, w->lv, sizeof(typed));
-	r = work_read_any(w, false, err);
-	if (!r)
+	r = work_read_any(w, has_lock, err);
+	if (!r && !has_lock)
 		r = work_vg_lock(w, err);
 	if (r || !strcmp(typed, w->lv))
 		return r;
@@ -72,20 +74,33 @@ static void release(bool is_committed)
 		kind->commit->release(is_committed);
 }
 
-static int commit_prepare(struct work *w, struct cm_errmsg *err)
+static int check(struct work *w, bool has_lock, struct cm_errmsg *err)
 {
 	int r = lv_kind_for_change(w, &kind, err);
 
+	if (!r && *w->change.set && !kind->commit->takes_sets) {
+		cm_err_set(err, "a change of a %s cannot be part of a set", kind->name);
+		r = -EINVAL;
+	}
 	if (!r)
-		r = find_by_name(w, err);
+		r = find_by_name(w, has_lock, err);
 	if (!r)
 		r = check_active(w, err);
 	if (!r)
 		r = check_lockspace(w, err);
-	if (!r)
-		r = kind->commit->check(w, err);
-	if (!r)
-		r = commit_allocate(w, err);
+	return r ? r : kind->commit->check(w, err);
+}
+
+static int commit_prepare(struct work *w, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	for_each_work(each, w)
+		r = r ?: check(each, each != w, err);
+	for_each_work(each, w)
+		r = r ?: commit_allocate(each, err);
+	if (!r && w->next)	/* its sequence number is to show whether the commit is made */
+		r = work_read_any(w, true, err);
 	if (!r)
 		r = kind->commit->prepare(w, err);
 	/* Memory that the command wants must not wait for writes to the mirror (hazard D10). */
@@ -95,7 +110,9 @@ static int commit_prepare(struct work *w, struct cm_errmsg *err)
 		return 0;
 	/* Later writers may be waiting for the VG's lock, and new parts are left to op_undo(). */
 	release(false);
-	commit_deallocate(w);
+	for_each_work(each, w)
+		if (each->mir)
+			commit_deallocate(each);
 	work_vg_unlock();
 	return r;
 }
@@ -103,11 +120,15 @@ static int commit_prepare(struct work *w, struct cm_errmsg *err)
 static int commit_go(struct work *w, struct cm_errmsg *err)
 {
 	bool is_synced = false;
+	unsigned int synced, bit = 1;
 	int r = kind->commit->commit(w, &is_synced, err);
 
 	if (r)		/* released when that is said, and all are resumed: commit_settle() */
 		return r;
-	(void)snprintf(w->note, sizeof(w->note), "%d %llu", is_synced,
+	synced = is_synced;
+	for (const struct work *each = w; each && !w->has_doubt; each = each->next, bit <<= 1)
+		synced |= each->was_synced ? bit : 0;
+	(void)snprintf(w->note, sizeof(w->note), "%u %llu", synced,
 		       (unsigned long long)w->mir->seqno);
 	release(true);
 	work_vg_unlock();

@@ -101,12 +101,14 @@ static bool word_take(struct work *w, const char *key, const char *value)
 
 static bool change_take(struct work *w, const char *value)
 {
-	static char request[CTL_REQ_MAX], check[CVW_NAME_BYTES + 8];
+	static char requests[LV_SET_MAX][CTL_REQ_MAX], check[CVW_NAME_BYTES + 8];
+	static size_t count;
+	char *request = requests[count % LV_SET_MAX];
 	struct cm_errmsg ignored;
 	struct ctl_req req;
 
-	if (!copy(request, sizeof(request), value) || ctl_req_parse(request, &req, &ignored) ||
-	    lv_change_decode(&req, &w->change, &ignored))
+	if (count++ >= LV_SET_MAX || !copy(request, CTL_REQ_MAX, value) ||
+	    ctl_req_parse(request, &req, &ignored) || lv_change_decode(&req, &w->change, &ignored))
 		return false;
 	(void)snprintf(check, sizeof(check), "vgck\t%s", w->vg);
 	w->words = w->change.is_empty && !*w->change.words ? check : w->change.words;
@@ -145,9 +147,18 @@ static bool arg_take(struct work *w, const char *key, const char *value)
 
 static int args_take(struct work *w, int argc, char **argv)
 {
+	static struct work further[LV_SET_MAX - 1];
+	size_t count = 0;
+
 	for (int i = 1; i < argc; i++) {
 		char *value = strchr(argv[i], '=');
 
+		if (!strcmp(argv[i], WORK_ARG_NEXT) && count < CM_ARRAY_COUNT(further)) {
+			further[count] = (struct work){ .verb = w->verb, .kind = "", .action = "" };
+			w->next = &further[count++];
+			w = w->next;
+			continue;
+		}
 		if (!value)
 			return -EINVAL;
 		*value++ = '\0';
@@ -263,8 +274,10 @@ int work_main(const struct work_ops *ops, int argc, char **argv)
 	/* Periodic work is not restarted while its worker lives. Recovery needs the other kinds. */
 	if (!ops->go && !ops->run && !ops->is_recovery)
 		reap_hung_wait();
-	mir_free(w.mir);
-	vgtext_pvs_free(w.pvs);
+	for_each_work(each, &w) {
+		mir_free(each->mir);
+		vgtext_pvs_free(each->pvs);
+	}
 	return r ? 1 : 0;
 }
 

@@ -59,11 +59,15 @@ struct work {
 	bool was_whole;		/* all was in sync until a part was lost */
 	uint32_t view_count;			/* nodes with a clvmd; 0 = not told */
 	uint32_t view[CMQ_NODES_MAX];
+	struct work *next;	/* a further LV of a set, from the arguments after WORK_ARG_NEXT */
 	/* filled by the stages */
+	bool was_synced;			/* its core log, at the check of a set */
 	char note[CVW_TEXT_BYTES];		/* shown with a success */
 	struct mir *mir;			/* read; freed by work_main() */
 	struct vgtext_pvs *pvs;			/* likewise, by work_read_any() */
 };
+
+#define for_each_work(at, w) for (struct work *(at) = (w); (at); (at) = (at)->next)
 
 struct work_ops {
 	const char *verb;
