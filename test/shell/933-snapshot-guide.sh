@@ -10,6 +10,7 @@
 
 scene_original_changes() { on 2 'echo later > /srv/data/n2 && sync'; }
 scene_mistake() { on 1 rm /srv/data/n2; }
+scene_database() { mirror db 4M --nosync && mirror wal 4M --nosync; }
 
 mirror data 48M --nosync
 on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 2 -J 8 -r 32 /dev/vg/data

@@ -66,7 +66,7 @@ static int change(const struct lv_change *asked, const char *reply, FILE *stream
 	if (!kept || before < 0 || dup2(fileno(kept), fd) < 0 ||
 	    pthread_create(&thread, NULL, fake_run, NULL))
 		return -EIO;
-	rc = clvmd_change(asked, &listener);
+	rc = clvmd_change(asked, 1, &listener);
 	fflush(stream);
 	dup2(before, fd);
 	close(before);
@@ -128,11 +128,11 @@ static void test_failures(void)
 	       "each thing said once");
 	words.count = 2;
 	asked.words = args_tabbed(&words);
-	IS_INT(clvmd_change(&asked, NULL), -EINVAL, "a word with a tab");
+	IS_INT(clvmd_change(&asked, 1, NULL), -EINVAL, "a word with a tab");
 	big = word[1] = cmlvm_alloc(CTL_REQ_MAX, 1);
 	memset(big, 'x', CTL_REQ_MAX - 1);
 	asked.words = args_tabbed(&words);
-	IS_INT(clvmd_change(&asked, NULL), -ENOSPC, "too long");
+	IS_INT(clvmd_change(&asked, 1, NULL), -ENOSPC, "too long");
 	free(big);
 }
 

@@ -80,8 +80,10 @@ bool clvmd_is_active(const char *vg, const char *lv)
 	return fake.is_active && !strcmp(vg, "v") && !strcmp(lv, "a");
 }
 
-int clvmd_change(const struct lv_change *change, const struct change_listener *listener)
+int clvmd_change(const struct lv_change *change, size_t count,
+		 const struct change_listener *listener)
 {
+	(void)count;
 	snprintf(fake.config, sizeof(fake.config), "%s", change->config ? change->config : "");
 	snprintf(fake.words, sizeof(fake.words), "%s", change->words ?: "");
 	for (char *tab; (tab = strchr(fake.words, '\t'));)

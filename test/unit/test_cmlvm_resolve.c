@@ -17,6 +17,7 @@ static void test_names(void)
 	};
 	static const char *const bad[] = {
 		"", "/", "v/", "/v/l", "v/l/x", "/dev/v", "/dev/mapper/v", "/dev/mapper/v-l-real",
+		"@set=v/l",
 	};
 	struct lv_path path;
 

@@ -51,7 +51,8 @@ static bool path_split(const char *word, struct lv_path *path)
 		while (*lv == '/')
 			*lv++ = '\0';
 	}
-	is_valid = is_valid && *vg && name_copy(path->vg, vg) && name_copy(path->lv, lv);
+	is_valid = is_valid && *vg && *vg != '@' && name_copy(path->vg, vg) &&
+		   name_copy(path->lv, lv);
 	free(vg);
 	return is_valid;
 }

@@ -104,31 +104,46 @@ static void discards_finish(const char *vg, const struct opts *opts)
 		change_finish(vg);
 }
 
-int change_send(const struct vg_lv *lv, const struct opts *opts, struct lv_change change,
-		const struct change_listener *listener)
+static int changes_send(struct lv_change *change, size_t count, const struct opts *opts,
+			const struct change_listener *listener)
 {
-	bool is_edit = !change.words && !change.is_empty;
+	bool is_edit = !change->words && !change->is_empty;
+	bool is_test = change->is_test || opts_has(opts, "test");
+	const char *settings = change->config ?: opts_value(opts, "config");
 	struct args config = ARGS_EMPTY;
 	int r;
 
+	if (is_edit && opts_has(opts, "autobackup")) { /* clvmd archives, under the VG lock */
+		args_addf(&config, "%s backup/archive=%d", settings ?: "",
+			  opts_is(opts, "autobackup", "y"));
+		settings = config.word[0];
+	}
+	for (size_t i = 0; i < count; i++) {
+		change[i].is_test = is_test;
+		change[i].config = settings;
+	}
+	r = clvmd_change(change, count, listener);
+	if (!is_test)
+		discards_finish(change->vg, opts);
+	if (!r && !is_test && is_edit)
+		metadata_back_up(change->vg, opts);
+	args_free(&config);
+	return r;
+}
+
+int change_send(const struct vg_lv *lv, const struct opts *opts, struct lv_change change,
+		const struct change_listener *listener)
+{
 	if (join_begin(lv, opts) != STOCK_OK)
 		return -ENODEV;
 	change.vg = lv->vg;
 	change.lv = lv->is_snapshot ? lv->origin : lv->lv;
-	change.is_test |= opts_has(opts, "test");
-	change.config = change.config ?: opts_value(opts, "config");
-	if (is_edit && opts_has(opts, "autobackup")) { /* clvmd archives, under the VG lock */
-		args_addf(&config, "%s backup/archive=%d", change.config ?: "",
-			  opts_is(opts, "autobackup", "y"));
-		change.config = config.word[0];
-	}
-	r = clvmd_change(&change, listener);
-	if (!change.is_test)
-		discards_finish(lv->vg, opts);
-	if (!r && !change.is_test && is_edit)
-		metadata_back_up(lv->vg, opts);
-	args_free(&config);
-	return r;
+	return changes_send(&change, 1, opts, listener);
+}
+
+int change_send_set(struct lv_change *changes, size_t count, const struct opts *opts)
+{
+	return changes_send(changes, count, opts, NULL);
 }
 
 int change_run(const char *command, const struct opts *opts, const struct change_edit *edit,

@@ -28,6 +28,9 @@ static inline bool change_find(const struct opts *opts, size_t index, struct vg_
 int change_send(const struct vg_lv *lv, const struct opts *opts, struct lv_change change,
 		const struct change_listener *listener) CM_MUST_CHECK;
 
+/* The same for a set. The caller fills in the names, and has joined the LVs. */
+int change_send_set(struct lv_change *changes, size_t count, const struct opts *opts) CM_MUST_CHECK;
+
 static inline int edit_commit(const struct vg_lv *lv, const struct opts *opts,
 			      struct lv_change change)
 {

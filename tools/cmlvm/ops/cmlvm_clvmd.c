@@ -314,12 +314,15 @@ int clvmd_initlog(const struct vg_lv *lv)
 	return clvmd_request("initlog", lv->vg, lv->lv, args);
 }
 
-static int change_request(const struct lv_change *change, char *request)
+static int change_request(const struct lv_change *change, size_t count, char *request)
 {
-	int rc = lv_change_encode(change, request);
+	int rc = count > 1 ? lv_change_encode_set(change, count, request) :
+			     lv_change_encode(change, request);
 
 	if (rc == -EINVAL)
 		fputs("  An argument with a tab or a newline cannot be passed on.\n", stderr);
+	else if (rc && count > 1)
+		fputs("  The command is too long for a set: name the PVs by a tag.\n", stderr);
 	else if (rc)
 		fprintf(stderr, "  The command is too long for a mirror: at most %u characters.\n",
 			CTL_REQ_MAX / 2);
@@ -386,12 +389,13 @@ static void change_error_print(const struct lv_change *change, int rc,
 		change->vg, change->lv);
 }
 
-int clvmd_change(const struct lv_change *change, const struct change_listener *listener)
+int clvmd_change(const struct lv_change *change, size_t count,
+		 const struct change_listener *listener)
 {
 	struct reply reply = { 0 };
 	struct cm_errmsg err = { "" };
 	char request[CTL_REQ_MAX];
-	int rc = change_request(change, request);
+	int rc = change_request(change, count, request);
 
 	if (rc)
 		return rc;

@@ -85,11 +85,12 @@ struct change_listener {
 };
 
 /*
+ * Makes the @count changes with one commit.
  * @listener may be NULL. Unless it is a trial, ^C is only noted from then on (cmlvm_interrupt.h).
  * Returns 0; -EINVAL for a word with a tab or newline; -ENOSPC for a command too long for one
  * request; the daemon's negative number; all after one line, or the stock command's, on stderr.
  */
-int clvmd_change(const struct lv_change *change,
+int clvmd_change(const struct lv_change *change, size_t count,
 		 const struct change_listener *listener) CM_MUST_CHECK;
 
 #endif

@@ -8,6 +8,7 @@
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_remote.h"
 
@@ -53,8 +54,8 @@ static bool pv_add(const struct vg_model *model, const char *prefix, const char 
 	return false;
 }
 
-static bool words_build(const char *command, const struct vg_lv *lv, const struct opts *opts,
-			struct args *words)
+static bool words_build(const char *command, const struct vg_lv *lv, size_t count,
+			const struct opts *opts, struct args *words)
 {
 	const struct vg_model *model = metadata_model(lv->vg, opts);
 	bool is_move = !strcmp(command, "pvmove"), is_valid = model;
@@ -67,24 +68,43 @@ static bool words_build(const char *command, const struct vg_lv *lv, const struc
 		args_add(words, "--replace");
 		is_valid = pv_add(model, "", opts->given[i].value, words);
 	}
-	if (!is_move || !opts_has(opts, "name"))
-		args_addf(words, "%s%s/%s", is_move ? "--name=" : "", lv->vg, lv->lv);
+	for (size_t i = 0; i < count && (!is_move || !opts_has(opts, "name")); i++)
+		args_addf(words, "%s%s/%s", is_move ? "--name=" : "", lv->vg, lv[i].lv);
 	for (size_t i = !is_move; is_valid && i < opts->positional_count; i++)
 		is_valid = pv_add(model, PV_PREFIX, opts->positional[i], words);
 	return is_valid;
 }
 
-int forward_run(const char *command, const struct vg_lv *lv, const struct opts *opts)
+static bool is_exclusive_here(const struct vg_lv *lv, const struct opts *opts)
+{
+	return clvmd_is_exclusive(lv->vg, vg_lv_top(lv)) ||
+	       (lv->is_active_here && !change_is_live(lv) && !vg_lv_is_locked_shared(lv, opts));
+}
+
+int forward_run_set(const char *command, const struct vg_lv *lvs, size_t count,
+		    const struct opts *opts)
 {
 	struct args words = ARGS_EMPTY;
+	bool is_found = false;
 	struct lv_user node;
 	int code;
 
-	if (!forward_target(lv, opts, &node))
+	for (size_t i = 0; count > 1 && i < count; i++)
+		if (is_exclusive_here(&lvs[i], opts))
+			return NOT_FORWARDED;
+	for (size_t i = 0; !is_found && i < count; i++)
+		is_found = forward_target(&lvs[i], opts, &node);
+	if (!is_found)
 		return NOT_FORWARDED;
-	code = words_build(command, lv, opts, &words) ? remote_run(&node, &words) : STOCK_FAILED;
+	code = words_build(command, lvs, count, opts, &words) ? remote_run(&node, &words) :
+								STOCK_FAILED;
 	args_free(&words);
 	return code;
+}
+
+int forward_run(const char *command, const struct vg_lv *lv, const struct opts *opts)
+{
+	return forward_run_set(command, lv, 1, opts);
 }
 
 static bool pv_receive(const char *vg, const char *uuid, struct args *words)

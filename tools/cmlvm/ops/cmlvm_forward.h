@@ -18,6 +18,9 @@ bool forward_target(const struct vg_lv *lv, const struct opts *opts, struct lv_u
  * arguments are PVs. Returns the exit code, or NOT_FORWARDED.
  */
 int forward_run(const char *command, const struct vg_lv *lv, const struct opts *opts);
+/* The same with all @lvs in place of that argument, unless one of them is exclusive here. */
+int forward_run_set(const char *command, const struct vg_lv *lvs, size_t count,
+		    const struct opts *opts);
 /* On that node: the command line for @argv, which begins with the VG. False after a message. */
 bool forward_receive(char **argv, struct args *words);
 bool forward_is_received(void);

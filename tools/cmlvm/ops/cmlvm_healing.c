@@ -36,7 +36,8 @@ static const char *origin_of(struct yield *yield, const char *vg, const char *na
 
 static bool may_concern(struct yield *yield, const struct lv_path *lv)
 {
-	bool takes_many = words_hold(TAKES_MANY, yield->opts->argv[0]);
+	bool takes_many = words_hold(TAKES_MANY, yield->opts->argv[0]) ||
+			  opts_has(yield->opts, "merge");
 
 	if (words_hold(TAKES_PVS, yield->opts->argv[0]))
 		return yield->opts->positional_count;

@@ -18,18 +18,25 @@
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_origin.h"
 
-static struct {
-	struct vg_lv lv;	/* without a name: none */
+static struct joined {
+	struct vg_lv lv;
 	int lease;
 	bool is_temporary;	/* clvmd would end this activation by itself */
-} joined;
+} joined[LV_SET_MAX];
+static size_t joined_count;
+
+static void joined_add(const struct vg_lv *lv, int lease, bool is_temporary)
+{
+	CM_ASSERT(joined_count < LV_SET_MAX);
+	joined[joined_count++] = (struct joined){ *lv, lease, is_temporary };
+}
 
 static int permanent_begin(const struct vg_lv *lv, bool is_exclusive, const struct opts *opts,
 			   int *lease)
 {
 	if (!lv->is_mirror && !lv->is_cow_origin) {
 		*lease = temporary_lease(lv->dm_uuid);
-		return act_stock("lvchange", "-Kasy", lv, opts);
+		return act_stock("lvchange", is_exclusive ? "-Kaey" : "-Kasy", lv, opts);
 	}
 	/* Without the module, only an exclusive origin can have snapshots. */
 	is_exclusive |= lv->is_cow_origin && access(MODULE_DIR, F_OK);
@@ -51,11 +58,12 @@ int join_permanently(const struct vg_lv *lv, const struct opts *opts, int *lease
 
 static int until_end(const struct vg_lv *lv, bool is_exclusive, const struct opts *opts)
 {
+	int lease = -1;
+
 	interrupts_defer();
-	if (permanent_begin(lv, is_exclusive, opts, &joined.lease) != STOCK_OK)
+	if (permanent_begin(lv, is_exclusive, opts, &lease) != STOCK_OK)
 		return STOCK_FAILED;
-	joined.lv = *lv;
-	joined.is_temporary = false;
+	joined_add(lv, lease, false);
 	return STOCK_OK;
 }
 
@@ -85,13 +93,11 @@ static int temporary_begin(const struct vg_lv *lv, struct cm_errmsg *err)
 		(void)close(lease);
 		return r;
 	}
-	joined.lv = *lv;
-	joined.lease = lease;
-	joined.is_temporary = true;
+	joined_add(lv, lease, true);
 	return 0;
 }
 
-int join_begin(const struct vg_lv *lv, const struct opts *opts)
+int join_also(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct origin origin = { .lv = *lv };
 	struct cm_errmsg err;
@@ -99,8 +105,7 @@ int join_begin(const struct vg_lv *lv, const struct opts *opts)
 
 	if (vg_lv_mode_here(lv) != VG_LV_INACTIVE)
 		return STOCK_OK;
-	if (join_end(opts, STOCK_OK) ||
-	    ((lv->is_snapshot || lv->is_store) && origin_read(lv, opts, &origin)))
+	if ((lv->is_snapshot || lv->is_store) && origin_read(lv, opts, &origin))
 		return STOCK_FAILED;
 	if (may_be_temporary(&origin.lv) && clvmd_is_running())
 		r = temporary_begin(&origin.lv, &err);
@@ -111,6 +116,13 @@ int join_begin(const struct vg_lv *lv, const struct opts *opts)
 		return STOCK_FAILED;
 	}
 	return until_end(&origin.lv, false, opts);
+}
+
+int join_begin(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (vg_lv_mode_here(lv) != VG_LV_INACTIVE)
+		return STOCK_OK;
+	return join_end(opts, STOCK_OK) ? STOCK_FAILED : join_also(lv, opts);
 }
 
 bool join_is_allowed(const struct opts *opts)
@@ -144,22 +156,28 @@ static bool name_update(struct vg_lv *lv)
 	return true;
 }
 
+static int joined_end(struct joined *one, const struct opts *opts)
+{
+	struct vg_lv *lv = &one->lv;
+	struct cm_errmsg err;
+
+	if (!temporary_lease_end(one->lease) || !name_update(lv))
+		return STOCK_OK;
+	lv->is_cow_origin = true;	/* it may have become one */
+	if (!one->is_temporary || vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
+		return join_leave(lv, opts);
+	if (temporary_end(lv->vg, lv->lv, &err))
+		(void)fprintf(stderr, "  WARNING: %s/%s stays active for now: %s\n", lv->vg, lv->lv,
+			      err.text);
+	return STOCK_OK;
+}
+
 int join_end(const struct opts *opts, int code)
 {
-	struct vg_lv lv = joined.lv;
-	struct cm_errmsg err;
-	int own = STOCK_OK;
+	while (joined_count) {
+		int own = joined_end(&joined[--joined_count], opts);
 
-	if (!*lv.lv)
-		return code;
-	*joined.lv.lv = '\0';
-	if (!temporary_lease_end(joined.lease) || !name_update(&lv))
-		return code;
-	lv.is_cow_origin = true;	/* it may have become one */
-	if (!joined.is_temporary || vg_lv_mode_here(&lv) != VG_LV_CLUSTERED)
-		own = join_leave(&lv, opts);
-	else if (temporary_end(lv.vg, lv.lv, &err))
-		(void)fprintf(stderr, "  WARNING: %s/%s stays active for now: %s\n", lv.vg, lv.lv,
-			      err.text);
-	return code != STOCK_OK ? code : own;
+		code = code != STOCK_OK ? code : own;
+	}
+	return code;
 }

@@ -12,7 +12,9 @@
 
 /* For a snapshot, its origin. Does nothing if that is active here. Returns an exit code. */
 int join_begin(const struct vg_lv *lv, const struct opts *opts);
-/* For an origin or mirror that cannot be shared. It stays active if the command is killed. */
+/* The same, but the LVs that were joined before stay so. For at most LV_SET_MAX. */
+int join_also(const struct vg_lv *lv, const struct opts *opts);
+/* Likewise for an LV that cannot be shared. It stays active if the command is killed. */
 int join_exclusively(const struct vg_lv *lv, const struct opts *opts);
 
 /*
@@ -22,7 +24,7 @@ int join_exclusively(const struct vg_lv *lv, const struct opts *opts);
 bool join_try(const struct vg_lv *lv, const struct opts *opts);
 bool join_is_allowed(const struct opts *opts);
 
-/* Ends any such activation. Returns @code, or an exit code if that was STOCK_OK and this fails. */
+/* Ends all such activations. Returns @code, or an exit code if that was STOCK_OK and this fails. */
 int join_end(const struct opts *opts, int code);
 
 /* The LV stays active until join_leave(), for which temporary_lease_end(*lease) must hold. */

@@ -5,6 +5,8 @@
  * LVM's own command needs the origin's exclusive lock, even with --test. So clvmd has LVM allocate
  * an ordinary LV, and makes that the store by editing the metadata.
  */
+#include "tools/cmlvm/ops/cmlvm_snapshot_create.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -33,6 +35,7 @@
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_policy.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot_set.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
@@ -45,18 +48,6 @@
 		      "ignoreactivationskip ignoremonitoring monitor name noudevsync " \
 		      "lockopt nolocking quiet reportformat size snapshot test type verbose " \
 		      "mirrors yes " OPTS_EVERYWHERE
-
-struct creation {
-	const struct opts *opts;
-	struct origin origin;
-	struct vg_lv lv;
-	uint32_t chunk_sect;
-	uint64_t extents;	/* of the store; 0: as given */
-	uint32_t legs;		/* of a mirrored store, or 0 */
-	bool needs_legs;	/* by -m; the policy asks for them only if they fit */
-	bool has_offline;	/* and the command names no PVs; then only these are used: */
-	struct args pvs;
-};
 
 static bool asks_for_snapshot(const struct opts *opts)
 {
@@ -73,7 +64,7 @@ static bool is_shared(const struct vg_lv *lv, const struct opts *opts)
 				      lv->is_active_here && vg_lv_is_locked_shared(lv, opts));
 }
 
-static bool options_are_refused(const struct vg_lv *lv, const struct opts *opts)
+bool creation_refuses_options(const struct vg_lv *lv, const struct opts *opts)
 {
 	bool is_alone = clvmd_is_exclusive(lv->vg, lv->lv) || !is_shared(lv, opts);
 	const char *unknown = opts->unknown;
@@ -107,7 +98,7 @@ static bool options_are_refused(const struct vg_lv *lv, const struct opts *opts)
 
 static bool name_choose(struct creation *c)
 {
-	const char *name = opts_value(c->opts, "name");
+	const char *name = *c->name ? c->name : opts_value(c->opts, "name");
 	struct lv_path path;
 
 	c->lv = c->origin.lv;
@@ -208,6 +199,7 @@ static int size_choose(struct creation *c)
 			     " extents.\n", full);
 		count = c->extents = full;
 	}
+	c->extent_count = count;
 	if (!count ||
 	    !snap_geometry_check(c->chunk_sect, c->origin.size_sect, count * extent_sect, &err))
 		return STOCK_OK;
@@ -273,42 +265,58 @@ static int test_run(struct creation *c)
 	return code;
 }
 
-static int commit(const struct creation *c)
+int creation_check(struct creation *c)
 {
-	char action[VG_NAME_MAX + 32], temporary[VG_NAME_MAX + 16];
+	return plan(c) ?: size_choose(c) ?: test_run(c);
+}
+
+int creation_change(struct creation *c, struct lv_change *change)
+{
 	struct args make = ARGS_EMPTY, named = ARGS_EMPTY;
-	int r;
+	char temporary[VG_NAME_MAX + 16];
 
 	if (c->legs && newlegs_named_pvs(&c->lv, c->opts, &named) != STOCK_OK)
-		return -EINVAL;
+		return STOCK_FAILED;
 	(void)snprintf(temporary, sizeof(temporary), "%s" MIR_NEW_COW "0", c->origin.lv.lv);
 	store_command(c, temporary, &make);
 	opts_emit_only(c->opts, OPTS_BUT_CONFIG, &make);
-	(void)snprintf(action, sizeof(action), "create %s %u", c->lv.lv, c->chunk_sect);
-	r = edit_commit(&c->origin.lv, c->opts, (struct lv_change){
-		.kind = "snapshot", .action = action, .make = args_tabbed(&make),
-		.store_legs = c->legs, .needs_log_copies = c->needs_legs,
-		.log_pvs = args_tabbed(&named),
-	});
+	(void)snprintf(c->action, sizeof(c->action), "create %s %u", c->lv.lv, c->chunk_sect);
+	*change = (struct lv_change){
+		.vg = c->lv.vg, .lv = c->origin.lv.lv, .kind = "snapshot", .action = c->action,
+		.make = args_tabbed(&make), .store_legs = c->legs,
+		.needs_log_copies = c->needs_legs, .log_pvs = args_tabbed(&named),
+	};
 	args_free(&named);
 	args_free(&make);
-	return r;
+	return STOCK_OK;
+}
+
+static int commit(struct creation *c)
+{
+	struct lv_change change;
+
+	return creation_change(c, &change) ? -EINVAL : edit_commit(&c->origin.lv, c->opts, change);
+}
+
+bool creation_can_be_shared(const struct opts *opts)
+{
+	struct cm_errmsg ignored;
+
+	return !access(MODULE_DIR, F_OK) && !opts_has_any(opts, "major minor persistent") &&
+	       !ctl_client_call(CSNAPD_SOCKET, "status", STATUS_TIMEOUT_S, NULL, NULL, &ignored);
 }
 
 /* A temporary activation is shared, so that a guest can start meanwhile on any node. */
 static bool needs_exclusive(const struct creation *c)
 {
-	struct cm_errmsg ignored;
-
 	return (c->origin.lv.is_mirror || c->origin.lv.is_cow_origin) &&
-	       (access(MODULE_DIR, F_OK) || opts_has_any(c->opts, "major minor persistent") ||
-		ctl_client_call(CSNAPD_SOCKET, "status", STATUS_TIMEOUT_S, NULL, NULL, &ignored));
+	       !creation_can_be_shared(c->opts);
 }
 
 /* Sets *may_collide if it has failed without creating anything, perhaps because of the name. */
 static int create(struct creation *c, bool is_active, bool *may_collide)
 {
-	int r, code = plan(c) ?: size_choose(c) ?: test_run(c);
+	int r, code = creation_check(c);
 
 	*may_collide = code != STOCK_OK;
 	if (code != STOCK_OK || opts_has(c->opts, "test"))
@@ -340,7 +348,7 @@ static int create_with_free_name(struct creation *c, const struct vg_lv *lv, boo
 }
 
 /* Plain LVM rejects -m for a snapshot, so the option leaves the command. */
-static int legs_read_option(struct creation *c, const struct vg_lv *lv, struct opts *opts)
+int creation_read_legs(struct creation *c, const struct vg_lv *lv, struct opts *opts)
 {
 	const char *given = opts_value(opts, "mirrors");
 	unsigned long mirrors = vg_policy_snapshot_mirrors(lv->policy);
@@ -373,7 +381,7 @@ static int legs_read_option(struct creation *c, const struct vg_lv *lv, struct o
 	return STOCK_OK;
 }
 
-static int legs_choose(struct creation *c, const struct vg_lv *lv, bool is_for_clvmd)
+int creation_choose_legs(struct creation *c, const struct vg_lv *lv, bool is_for_clvmd)
 {
 	struct cm_errmsg why = { "plain LVM runs its origin, or clvmd is not running" };
 
@@ -399,7 +407,7 @@ static bool may_activate(const struct vg_lv *lv, const struct opts *opts)
  * Commits take turns anyway. Here a command waits without a time limit, and without a worker that
  * locks its memory on every node. Returns whether it has waited. The turn ends with the process.
  */
-static bool turn_await(const char *vg)
+bool creation_await_turn(const char *vg)
 {
 	char path[sizeof(CM_RUN_DIR) + VG_NAME_MAX + 32];
 	static int fd = -1;
@@ -417,24 +425,26 @@ int snapshot_create(struct opts *opts)
 	struct vg_lv lv;
 	int code;
 
-	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv) || lv.is_snapshot ||
-	    lv.lock != VG_LOCK_DLM)
+	if (!asks_for_snapshot(opts) || !change_find(opts, 0, &lv))
 		return SNAPSHOT_PASS;
+	code = snapshot_set_create(&lv, opts);
+	if (code != SNAPSHOT_PASS || lv.is_snapshot || lv.lock != VG_LOCK_DLM)
+		return code;
 	/* Before the turn, or two nodes could wait for each other's. */
 	code = forward_run("lvcreate", &lv, opts);
 	if (code != NOT_FORWARDED)
 		return code;
-	if (turn_await(lv.vg) && !change_find(opts, 0, &lv))
+	if (creation_await_turn(lv.vg) && !change_find(opts, 0, &lv))
 		return SNAPSHOT_PASS;
 	is_active = is_shared(&lv, opts);
 	is_for_clvmd = is_active || may_activate(&lv, opts);
-	code = legs_read_option(&c, &lv, opts) ?: legs_choose(&c, &lv, is_for_clvmd);
+	code = creation_read_legs(&c, &lv, opts) ?: creation_choose_legs(&c, &lv, is_for_clvmd);
 	if (code != STOCK_OK)
 		return code;
 	if (!is_for_clvmd || !(is_active || c.legs || stores_are_mirrored(&lv, opts, NULL) ||
 			       vg_is_degraded(lv.vg, opts)))
 		return SNAPSHOT_PASS;
-	if (options_are_refused(&lv, opts))
+	if (creation_refuses_options(&lv, opts))
 		return STOCK_INVALID;
 	code = precheck_command("lvcreate", opts);
 	if (code == STOCK_OK && (change_is_refused(&lv, opts) || clvmd_ping()))

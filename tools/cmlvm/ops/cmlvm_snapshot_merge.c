@@ -5,6 +5,8 @@
  * The origin becomes exclusive, clvmd merges and removes the snapshot, and the command shares the
  * origin again. The only state on disk is LVM's merge flag, so any activation continues a merge.
  */
+#include "tools/cmlvm/ops/cmlvm_snapshot_merge.h"
+
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
@@ -24,10 +26,11 @@
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
+#include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
-#include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot_set.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
@@ -75,7 +78,7 @@ static bool progress_print(const struct origin *origin)
 	return !status.has_merge_failed && status.health != SNAPSHOT_HEALTH_INVALID;
 }
 
-static int merge_wait(struct origin *origin, const struct opts *opts)
+int merge_wait(struct origin *origin, const struct opts *opts)
 {
 	uint64_t next_ms = 0;
 
@@ -143,7 +146,7 @@ int snapshot_merge_start_delayed(const struct vg_lv *lv, const struct opts *opts
 	       STOCK_FAILED : STOCK_OK;
 }
 
-static bool is_active_everywhere(const struct vg_lv *lv)
+enum clvmd_scope merge_scope(const struct vg_lv *lv)
 {
 	struct reply status = { .count = 0 };
 	struct cm_errmsg err;
@@ -155,15 +158,21 @@ static bool is_active_everywhere(const struct vg_lv *lv)
 				 !strcmp(object_get(&status.object[i], "lv"), lv->lv) &&
 				 !strcmp(object_get(&status.object[i], "scope"), "all");
 	reply_free(&status);
-	return is_everywhere;
+	return is_everywhere && lv->is_mirror ? CLVMD_ALL : CLVMD_LOCAL;
 }
 
-static int share_again(struct origin *origin, enum clvmd_scope scope, const struct opts *opts)
+int merge_share_again(struct origin *origin, enum clvmd_scope scope, const struct opts *opts)
 {
 	const struct vg_lv *lv = &origin->lv;
 	struct shared_activation plan;
 	int code = STOCK_OK;
 
+	if (origin->is_merging) {
+		(void)fprintf(stderr, "  %s stays exclusive. To wait for the merge and return to "
+			      "shared mode, run on this node: lvchange -asy %s\n", origin->name,
+			      origin->name);
+		return STOCK_OK;
+	}
 	if (!lv->is_mirror && !lv->is_cow_origin)
 		code = act_stock("lvchange", "-Kasy", lv, opts);
 	else if (act_shared_plan(lv, scope, opts, &plan) || exclusive_share(lv, &plan, opts))
@@ -203,25 +212,27 @@ static int merge_exclusive(const struct vg_lv *lv, struct origin *origin, const 
 }
 
 /* udev can take seconds to close a device that was just written. */
-static bool stays_open(const struct vg_lv *lv)
+bool merge_finds_open(const struct vg_lv *lv)
 {
 	uint64_t end_ms = cm_clock_ms() + OPEN_WAIT_MS;
+	char node[128] = "this node";
 
 	while (cm_clock_ms() < end_ms)
 		if (!vg_lv_is_open_here(lv))
 			return false;
-	(void)fprintf(stderr, "  %s/%s is in use on this node.\n", lv->vg, lv->lv);
+	if (forward_is_received())
+		(void)gethostname(node, sizeof(node) - 1);
+	(void)fprintf(stderr, "  %s/%s is in use on %s.\n", lv->vg, lv->lv, node);
 	return true;
 }
 
 static int merge_shared(const struct vg_lv *lv, struct origin *origin, const struct opts *opts)
 {
-	enum clvmd_scope scope = origin->lv.is_mirror && is_active_everywhere(&origin->lv) ?
-				 CLVMD_ALL : CLVMD_LOCAL;
+	enum clvmd_scope scope = merge_scope(&origin->lv);
 	int code = STOCK_FAILED;
 
 	interrupts_defer();
-	if (stays_open(&origin->lv) || stays_open(lv) ||
+	if (merge_finds_open(&origin->lv) || merge_finds_open(lv) ||
 	    exclusive_activate(&origin->lv, CLVMD_ALL, opts)) {
 		(void)fprintf(stderr, "  Cannot merge %s/%s: %s and its snapshots must be closed "
 			      "on all nodes.\n", lv->vg, lv->lv, origin->name);
@@ -231,15 +242,11 @@ static int merge_shared(const struct vg_lv *lv, struct origin *origin, const str
 		(void)fprintf(stderr, "  Interrupted: %s/%s is not merged.\n", lv->vg, lv->lv);
 	else
 		code = merge_exclusive(lv, origin, opts);
-	if (!origin->is_merging)
-		return share_again(origin, scope, opts) == STOCK_OK ? code : STOCK_FAILED;
-	(void)fprintf(stderr, "  %s stays exclusive. To wait for the merge and return to shared "
-		      "mode, run on this node: lvchange -asy %s\n", origin->name, origin->name);
-	return code;
+	return merge_share_again(origin, scope, opts) == STOCK_OK ? code : STOCK_FAILED;
 }
 
 /* LVM checks the options, the origin's permission and the kernel's status of the snapshot. */
-static int test_run(const struct vg_lv *lv, const struct opts *opts)
+int merge_test_run(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct args words = ARGS_EMPTY;
 	int code;
@@ -259,7 +266,7 @@ static int test_run(const struct vg_lv *lv, const struct opts *opts)
 	return code;
 }
 
-static int merge_flag_set(const void *ctx, const char *text, char **edited, struct cm_errmsg *err)
+int merge_flag_set(const void *ctx, const char *text, char **edited, struct cm_errmsg *err)
 {
 	const struct vg_lv *lv = ctx;
 	struct mir *mir = NULL;
@@ -291,7 +298,7 @@ static int merge_inactive(const struct vg_lv *lv, const struct origin *origin,
 		return STOCK_FAILED;
 	if (!is_ours)
 		return plain_merge(lv, opts);
-	code = test_run(lv, opts);
+	code = merge_test_run(lv, opts);
 	if (code == STOCK_OK && !origin->is_merging)
 		code = store_mirror_for_merge(lv, &origin->lv, opts);
 	if (code == STOCK_OK)	/* the conversion could not have run under that lock */
@@ -317,7 +324,7 @@ static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 		return merge_inactive(lv, &origin, opts);
 	if (change_is_refused(lv, opts) || clvmd_ping())
 		return STOCK_FAILED;
-	code = test_run(lv, opts);
+	code = merge_test_run(lv, opts);
 	if (code != STOCK_OK || opts_has(opts, "test"))
 		return code;
 	return clvmd_is_exclusive(lv->vg, lv->origin) ? merge_exclusive(lv, &origin, opts) :
@@ -333,22 +340,105 @@ static int lvs_find(const struct opts *opts, size_t index, struct vg_lvs *lvs)
 	return vg_lvs_find(&one, lvs);
 }
 
-static int merge_all(const struct vg_lvs *found, const struct opts *opts)
+/* Takes them out of @lvs, by clearing their names. Returns whether all are named themselves. */
+static bool members_take(const struct snapshot_set *set, const struct vg_model *model,
+			 struct vg_lvs *lvs, const struct opts *opts, struct vg_lvs *members)
+{
+	bool are_named = true;
+
+	for (struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++) {
+		if (strcmp(lv->vg, model->src.vg_name) != 0 ||
+		    !snapshot_set_holds(model, set, lv->lv))
+			continue;
+		are_named &= act_is_named(opts, lv);
+		members->lv[members->count++] = *lv;
+		*lv->lv = '\0';
+	}
+	return are_named;
+}
+
+static int members_merge(const struct snapshot_set *set, const struct vg_lvs *members,
+			 const struct opts *opts)
 {
 	int worst = STOCK_OK;
 
-	for (size_t arg = 0; arg < opts->positional_count; arg++)
-		for (size_t i = 0; i < found[arg].count; i++) {
-			const struct vg_lv *lv = &found[arg].lv[i];
-			int code;
+	(void)fprintf(stderr, "  WARNING: This merges only a part of snapshot set %s.\n", set->id);
+	for (size_t i = 0; i < members->count; i++) {
+		int code = interrupts_seen() ? STOCK_FAILED : merge_one(&members->lv[i], opts);
 
-			if (!act_is_named(opts, lv) && !*lv->origin)
-				continue;
-			code = interrupts_seen() ? STOCK_FAILED : merge_one(lv, opts);
-			in_use_release_locks();
-			worst = code > worst ? code : worst;
-		}
+		in_use_release_locks();
+		worst = code > worst ? code : worst;
+	}
 	return worst;
+}
+
+/* A part of a set is merged only if the command names those snapshots. */
+static int merge_with_set(const struct vg_lv *lv, struct vg_lvs *lvs, const struct opts *opts)
+{
+	const struct vg_model *model = lv->is_snapshot && lv->lock == VG_LOCK_DLM ?
+				       metadata_model(lv->vg, opts) : NULL;
+	struct vg_lvs members = { NULL, 0 };
+	struct snapshot_set set;
+	int code;
+
+	if (!model && lv->is_snapshot && lv->lock == VG_LOCK_DLM)
+		return STOCK_FAILED;
+	if (!model || !snapshot_set_find(model, lv->lv, &set))
+		return merge_one(lv, opts);
+	members.lv = cmlvm_alloc(lvs->count, sizeof(*members.lv));
+	if (members_take(&set, model, lvs, opts, &members) && members.count != set.size)
+		code = members_merge(&set, &members, opts);
+	else
+		code = snapshot_set_roll_back(&set, &members, opts);
+	free(members.lv);
+	return code;
+}
+
+static bool holds(const struct vg_lvs *lvs, const struct vg_lv *lv)
+{
+	for (size_t i = 0; i < lvs->count; i++)
+		if (!strcmp(lvs->lv[i].vg, lv->vg) && !strcmp(lvs->lv[i].lv, lv->lv))
+			return true;
+	return false;
+}
+
+static int merge_all(const struct vg_lvs *found, const struct opts *opts)
+{
+	struct vg_lvs lvs = { NULL, 0 };
+	int worst = STOCK_OK;
+	size_t total = 1;
+
+	for (size_t arg = 0; arg < opts->positional_count; arg++)
+		total += found[arg].count;
+	lvs.lv = cmlvm_alloc(total, sizeof(*lvs.lv));
+	for (size_t arg = 0; arg < opts->positional_count; arg++)
+		for (const struct vg_lv *lv = found[arg].lv; lv < found[arg].lv + found[arg].count;
+		     lv++)
+			if ((act_is_named(opts, lv) || *lv->origin) && !holds(&lvs, lv))
+				lvs.lv[lvs.count++] = *lv;
+	for (size_t i = 0; i < lvs.count; i++) {
+		int code = STOCK_OK;
+
+		if (*lvs.lv[i].lv)
+			code = interrupts_seen() ? STOCK_FAILED :
+						   merge_with_set(&lvs.lv[i], &lvs, opts);
+		in_use_release_locks();
+		worst = code > worst ? code : worst;
+	}
+	free(lvs.lv);
+	return worst;
+}
+
+/* Plain LVM would merge the members of a set one by one. */
+static bool needs_cmirror(const struct vg_lv *lv, const struct opts *opts)
+{
+	const struct vg_model *model;
+	struct snapshot_set set;
+
+	if (!lv->is_snapshot || lv->lock != VG_LOCK_DLM || vg_lv_is_ours(lv))
+		return lv->is_snapshot && vg_lv_is_ours(lv);
+	model = metadata_model_quietly(lv->vg, opts);
+	return model && snapshot_set_find(model, lv->lv, &set);
 }
 
 int snapshot_merge(struct opts *opts)
@@ -365,7 +455,7 @@ int snapshot_merge(struct opts *opts)
 		if (lvs_find(opts, arg, &found[arg]) != STOCK_OK)
 			missing = opts->positional[arg];
 		for (size_t i = 0; i < found[arg].count; i++)
-			if (found[arg].lv[i].is_snapshot && vg_lv_is_ours(&found[arg].lv[i]))
+			if (needs_cmirror(&found[arg].lv[i], opts))
 				code = STOCK_OK;
 	}
 	if (code == STOCK_OK && missing) {

@@ -20,7 +20,7 @@
 struct users {
 	uint32_t own_nodeid;
 	bool is_quorate, is_busy;
-	struct lv_user node, exclusive, temporary;
+	struct lv_user node, exclusive, temporary, opener, older;
 	unsigned int count;	/* without the temporary ones */
 };
 
@@ -41,10 +41,17 @@ static void reply_line(void *ctx, const char *key, const char *value)
 		(void)snprintf(users->node.name, sizeof(users->node.name), "%s", value);
 	if (!strcmp(key, "nodeid"))
 		users->node.nodeid = (uint32_t)strtoul(value, NULL, 10);
-	if (!strcmp(key, "code"))
-		users->is_busy |= strtol(value, NULL, 10) == -EBUSY;
+	if (!strcmp(key, "code")) {
+		long code = strtol(value, NULL, 10);
+
+		users->is_busy |= code == -EBUSY;
+		if (code == -EOPNOTSUPP || code == CM_E_CLU_VERSION)
+			users->older = users->node;
+	}
 	if (strcmp(key, "text") != 0 || users->node.nodeid == users->own_nodeid)
 		return;
+	if (!strcmp(value, "open"))
+		users->opener = users->node;
 	if (!strcmp(value, "temporary"))
 		users->temporary = users->node;
 	if (!strcmp(value, "exclusive"))
@@ -52,7 +59,7 @@ static void reply_line(void *ctx, const char *key, const char *value)
 	users->count += !strcmp(value, "exclusive") || !strcmp(value, "shared");
 }
 
-static bool users_read(const struct vg_lv *lv, struct users *users)
+static bool users_ask(const char *verb, const struct vg_lv *lv, struct users *users)
 {
 	struct cm_errmsg ignored;
 
@@ -63,12 +70,35 @@ static bool users_read(const struct vg_lv *lv, struct users *users)
 		if (ctl_client_call(CLVMD_SOCKET, "status", TIMEOUT_S, status_line, users,
 				    &ignored) || !users->is_quorate)
 			return false;
-		r = cluster_request(TIMEOUT_S, reply_line, users, &ignored, "lv-use %s",
+		r = cluster_request(TIMEOUT_S, reply_line, users, &ignored, "%s %s", verb,
 				    lv->dm_uuid);
 		if (r != -EAGAIN && !users->is_busy)
 			return !r;
 	}
 	return false;
+}
+
+static bool users_read(const struct vg_lv *lv, struct users *users)
+{
+	return users_ask("lv-use", lv, users);
+}
+
+bool users_find_older(const struct vg_lv *lv, struct lv_user *node)
+{
+	struct users users;
+	bool is_found = users_read(lv, &users) && users.older.nodeid;
+
+	*node = users.older;
+	return is_found;
+}
+
+bool users_find_opener(const struct vg_lv *origin, struct lv_user *node)
+{
+	struct users users;
+	bool is_found = users_ask("lv-open", origin, &users) && users.opener.nodeid;
+
+	*node = users.opener;
+	return is_found;
 }
 
 bool users_find_owner(const struct vg_lv *lv, const struct opts *opts, struct lv_user *owner)

@@ -13,6 +13,11 @@ struct lv_user {
 /* Does another node have @lv, or its origin, active exclusively? */
 bool users_find_owner(const struct vg_lv *lv, const struct opts *opts, struct lv_user *owner);
 
+/* Does any node not tell? */
+bool users_find_older(const struct vg_lv *lv, struct lv_user *node);
+/* Does another node have @origin, or a snapshot of it, open? */
+bool users_find_opener(const struct vg_lv *origin, struct lv_user *node);
+
 enum users_wait { USERS_NONE, USERS_LEFT, USERS_STAY };
 
 /* Waits up to @limit_s while other nodes have @lv active, and all of them only temporarily. */
