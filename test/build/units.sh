@@ -40,6 +40,10 @@ for other in cmirrord clvmd lvmlockd lvmlocks dlm corosync; do
 	ok "mirrors are taken down before $other stops" \
 		after cmirror-active.service $other.service
 done
+for other in cmirror-active clvmd csnapd cmirrord lvmlocks lvmlockd dlm corosync; do
+	ok "the stop of $other can still be canceled" \
+		after cmirror-stop-check.service $other.service
+done
 for other in cmirrord csnapd lvmlockd lvmlocks dlm corosync; do
 	ok "clvmd stops before $other" after clvmd.service $other.service
 done

@@ -32,5 +32,6 @@ is_reported() { on 2 'cmirrorctl health --cluster || :' | has 'dlm.service has f
 fails is_reported
 on 2 'mkdir -p /run/systemd/system/dlm.service.d &&
 	printf "[Service]\nTimeoutStopSec=1\n" > /run/systemd/system/dlm.service.d/short.conf &&
-	systemctl daemon-reload && systemctl stop dlm; systemctl is-failed dlm'
+	systemctl daemon-reload && systemctl stop cmirror-stop-check && systemctl stop dlm
+	systemctl is-failed dlm'
 wait_for 20 'the warning' is_reported
