@@ -15,7 +15,8 @@
 #include "tools/doctor/doctor_ask.h"
 #include "tools/setup/corosync_conf.h"
 
-#define PATIENCE_MS 60000U
+#define PATIENCE_MS	60000U
+#define PV_FIELDS	"pv_major,pv_minor,pv_free,pv_tags,vg_name,vg_lock_args,vg_tags"
 
 #define PROGRAM(...) { .argv = (const char *const[]){ __VA_ARGS__, NULL } }
 /* These take no lock, so they work before the cluster does. */
@@ -251,13 +252,12 @@ static void commands_add(json_t *facts, const json_t *request)
 				     "nodelist.node."),
 		[ASK_MODULE] = PROGRAM("modinfo", "-n", "dm-log-cmirror"),
 		[ASK_RUNNING] = PROGRAM("sh", "-c", "cat /proc/[0-9]*/comm 2> /dev/null"),
-		[ASK_PROGRAMS] = PROGRAM("sh", "-c", "for p in $0; do printf %s= $p; "
-					 "command -v $p || echo; done",
+		[ASK_PROGRAMS] = PROGRAM("sh", "-c",
+					 "for p in $0; do echo $p=$(command -v $p); done",
 					 words_of(doc_get(request, "programs"))),
 		[ASK_LVM_CONF] = PROGRAM(LVM_PATH, "lvmconfig", "--typeconfig", "full",
 					 "global/use_lvmlockd", "devices/use_devicesfile"),
-		[ASK_PVS] = LVM_REPORT("pvs", "pv_major,pv_minor,pv_free,pv_tags,vg_name,"
-				       "vg_lock_args,vg_tags"),
+		[ASK_PVS] = LVM_REPORT("pvs", PV_FIELDS),
 		[ASK_LVS] = LVM_REPORT("lvs", "vg_name,lv_name,lv_tags"),
 	};
 	struct answer answer[CM_ARRAY_COUNT(question)];
