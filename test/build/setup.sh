@@ -84,6 +84,14 @@ four='s/node-3$/& node-4/; $a fence node-4: ip=bmc4'
 changes 'if $n < 4 then member(3) else with_vg end' agent "$four"
 ok 'a new node' diff -u "$data/node.changes" - <<< "$said"
 
+changes 'if $n < 3 then site_member else with_regions end' sites \
+	's/east: node-1/& node-3/; s/west: node-2/& node-4/'
+ok 'a new node in each site' diff -u "$data/site-nodes.changes" - <<< "$steps"
+like "with the cluster's dead time" "$said" 'O2CB_HEARTBEAT_THRESHOLD=70$'
+is 'and the free node numbers' \
+	"$(sed -nE 's/^ *\+ .(name = node-|number = )//p' <<< "$said" | tail -n 8 | paste -d= - - |
+		xargs)" '1=0 3=1 4=2 2=5'
+
 pacemaker='/^fence/d; s/^gfs2.*/fence: pacemaker/'
 by_pcs='configured(3) | running(3) | del(.files["/etc/dlm/dlm.conf"]) | .running.pacemakerd = "y" |
 	.units.dlm = { is_active: false, state: "disabled" }'
@@ -133,4 +141,8 @@ nodes 'member(3)'
 said=$("$CM_TOP_BUILDDIR/tools/cmirrorctl" setup fence-test "$data/agent.plan" 2>&1 <<< n)
 like 'a fencing test asks' "$said" 'Reset node-1 node-2 node-3 in turn.*no node was reset'
 is 'and obeys' "$(grep -c STOP "$SETUP_NODES/log")" 0
+"$CM_TOP_BUILDDIR/tools/cmirrorctl" setup fence-test --yes "$data/agent.plan" > /dev/null
+is 'one node is back before the next is stopped' \
+	"$(sed -nE 's/ .*(STOP|mountpoint).*/:\1/p' "$SETUP_NODES/log" | xargs)" \
+	"$(echo node-{1,2,3}:{STOP,mountpoint})"
 tap_done

@@ -12,7 +12,8 @@ refused() {
 	local said
 	said=$(on 1 "sed '$1' cluster.plan | cmirrorctl setup - 2>&1") && die "accepted: $1"
 	echo "[$SECONDS s] $said"
-	has -E "$2" <<< "$said" && has 'nothing was changed$' <<< "$said" || die "expected: $2"
+	has -E "$2" <<< "$said" || die "expected: $2"
+	has 'nothing was changed$' <<< "$said"
 	fails grep -E 'secret|mistyped' <<< "$said"
 }
 

@@ -47,3 +47,19 @@ def member($count): configured($count) | running($count) | with_vg |
 	.files["/etc/fstab"] += "/dev/vg/data /srv/data gfs2 noatime 0 0\n" |
 	.files["/etc/cmirror/cmirror.conf"] =
 		"repair_delay = 120\nno_path_timeout = 20\nproxy_witness = 1\n";
+
+# The same for sites.plan, with other node numbers and another dead time.
+def with_regions: with_vg | .luns[2:][] += { content: "region", detail: "1/3" } |
+	.luns[0].tags = set(["east"]) | .luns[1].tags = set(["west"]) |
+	.vg.tags += set(["cmirror_domain=east", "cmirror_prefer=west"]);
+def o2cb_node($n; $number): "node:\n\tname = node-\($n)\n\tcluster = alpha\n" +
+	"\tnumber = \($number)\n\tip_address = 10.0.0.\($n)\n\tip_port = 7777\n\n";
+def site_member: member(2) | with_regions | .running = set(["cmirror-dlmd"]) |
+	.units.dlm.state = "masked" | .units["cmirror-dlmd", "corosync-qdevice"] = .units.corosync |
+	.files["/etc/corosync/corosync.conf"] += "quorum {\ndevice {\nnet {\nhost: q\n}\n}\n}\n" |
+	.files += {
+		"/etc/ocfs2/cluster.conf": (o2cb_node(1; 0) + o2cb_node(2; 5)),
+		"/etc/default/o2cb": "O2CB_BOOTCLUSTER=alpha\nO2CB_HEARTBEAT_THRESHOLD=70\n",
+		"/etc/default/cmirror-dlmd":
+			"DEVICES=\"/dev/mapper/hb1 /dev/mapper/hb2 /dev/mapper/hb3\"\n",
+		"/etc/modules-load.d/cmirror-watchdog.conf": "iTCO_wdt\n" };
