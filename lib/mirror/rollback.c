@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "lib/metadata/metadata_search.h"
 #include "lib/mirror/leg_compare.h"
 #include "lib/mirror/stale_mark.h"
 
@@ -20,7 +21,7 @@ static bool is_tagged(const struct mir *mir, const char *pv_uuid)
 
 bool rollback_text_is_tagged(const char *text)
 {
-	return strstr(text, "\"" STALE_TAG_ROLLBACK);
+	return metadata_has_tag_prefix(text, STALE_TAG_ROLLBACK);
 }
 
 bool rollback_is_tagged(const struct mir *mir)

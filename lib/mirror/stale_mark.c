@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/metadata_search.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/mirror/mir_legs.h"
 #include "lib/mirror/rollback.h"
@@ -68,9 +69,10 @@ uint32_t stale_legs_marked(const struct mir *mir)
 
 bool stale_text_has_marks(const char *text)
 {
-	return strstr(text, "\"" STALE_TAG_LEG) || strstr(text, "\"" STALE_TAG_SKIP) ||
-	       strstr(text, "\"" STALE_TAG_PV) || strstr(text, "\"" STALE_TAG_COMPARE) ||
-	       rollback_text_is_tagged(text);
+	return metadata_has_tag_prefix(text, STALE_TAG_LEG) ||
+	       metadata_has_tag_prefix(text, STALE_TAG_SKIP) ||
+	       metadata_has_tag_prefix(text, STALE_TAG_PV) ||
+	       metadata_has_tag_prefix(text, STALE_TAG_COMPARE) || rollback_text_is_tagged(text);
 }
 
 static void out_of_memory(struct planner *p)

@@ -56,6 +56,9 @@ long=$(printf 'x%.0s' {1..84})
 finds_in_c '100 columns' $'\t\t'"$long" ''
 finds_in_c '101 columns' $'\t\t'"x$long" '101 columns, at most 100'
 finds_in_c 'white space at the end' 'int a; ' 'white space at the end'
+finds_in_c 'a search of metadata' 'strstr(view->text, "a");' \
+	'search of a text: use lib/metadata/metadata_search.h' daemons/clvmd/a.c
+finds_in_c 'one of a message' 'strstr(err->text, "a");' '' daemons/clvmd/a.c
 finds_in_c 'indented with spaces' '    int a;' 'indented with spaces'
 finds_in_c 'a tab behind spaces' $' \tint a;' 'space before a tab'
 finds_in_c 'a path of one machine' "/* $(printf '/%s/' work)x */" 'path of one machine'

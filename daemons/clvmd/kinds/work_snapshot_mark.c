@@ -14,6 +14,7 @@
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "lib/daemon/cluster_request.h"
+#include "lib/metadata/metadata_search.h"
 
 #define REQUEST_TIMEOUT_S 60
 
@@ -32,7 +33,7 @@ static int snapshot_take(struct work *w, struct cm_errmsg *err)
 /* Without a lock. A snapshot that is no longer in the metadata counts as marked. */
 static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 {
-	char lv_uuid[MIR_UUID_BYTES], flag[CVW_NAME_BYTES + 32], *text;
+	char lv_uuid[MIR_UUID_BYTES], *text;
 	int r;
 
 	if (!w->pvs)
@@ -51,8 +52,7 @@ static int mark_read(struct work *w, bool *is_marked, struct cm_errmsg *err)
 		r = mir_any_from_text(text, w->vg, w->lv, &w->mir, err);
 	for (uint32_t i = 0; w->mir && i < w->mir->tag_count; i++)
 		*is_marked |= !strcmp(w->mir->tag[i], MIR_TAG_INVALID);
-	(void)snprintf(flag, sizeof(flag), "merging_store = \"%s\"", w->lv);
-	is_merging = strstr(text, flag);
+	is_merging = metadata_has_value(text, "merging_store", w->lv);
 	free(text);
 	return r;
 }
@@ -66,7 +66,8 @@ static int mark_query(struct work *w, bool *is_marked, struct cm_errmsg *err)
 	if (r)
 		return mark_read(w, is_marked, err);
 	record_lv_uuid(w->dm_uuid, lv_uuid);
-	*is_marked = strstr(text, MIR_TAG_INVALID) || !strstr(text, lv_uuid);
+	*is_marked = metadata_has_value(text, "tags", MIR_TAG_INVALID) ||
+		     !metadata_has_id(text, lv_uuid);
 	free(text);
 	return *is_marked ? mark_read(w, is_marked, err) : 0;
 }

@@ -13,6 +13,7 @@
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/metadata_cache.h"
+#include "lib/metadata/metadata_search.h"
 #include "lib/metadata/pvlist.h"
 #include "lib/metadata/shadow_text.h"
 #include "lib/metadata/vg_model.h"
@@ -165,11 +166,12 @@ static int rollbacks_tag_directly(struct metadata_view *view, struct cm_errmsg *
 	cm_err_set(err, "cannot add a tag to the metadata of %s", view->vg);
 	for (copy = view->copies.copy; !r && copy < end; copy++) {
 		(void)snprintf(tag, sizeof(tag), STALE_TAG_ROLLBACK "%s", copy->uuid);
-		if (metadata_view_is_rolled_back(view, copy) && !strstr(text, tag))
+		if (metadata_view_is_rolled_back(view, copy) &&
+		    !metadata_has_value(text, "tags", tag))
 			r = shadow_text_add_vg_tag(&text, tag);
 	}
 	for (copy = view->copies.copy; !r && copy < end; copy++)
-		if (copy->text && strstr(text, copy->uuid))
+		if (copy->text && metadata_has_id(text, copy->uuid))
 			is_written |= !copy_write(copy, text, err);
 	free(text);
 	commit_check_end(view);
@@ -270,7 +272,7 @@ static int command_prepare(struct work *w, struct cm_errmsg *err)
 	int r = command_scan(w->vg, (char *)w->words, &devices, err);
 
 	if (!vg_lockspace_instance(w->vg) &&
-	    (!command_view.newest || !strstr(command_view.newest->text, "lock_type = \"dlm\""))) {
+	    (!command_view.newest || !metadata_is_shared(command_view.newest->text))) {
 		metadata_view_close(&command_view);
 		return 0;
 	}

@@ -11,19 +11,12 @@
 #include "lib/cluster/group_list.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/metadata/discards.h"
+#include "lib/metadata/metadata_search.h"
 
 struct search {
 	const char *text;
 	struct cm_errmsg *err;
 };
-
-static bool has_id(const char *text, const char *uuid)
-{
-	char line[MIR_UUID_BYTES + 8];
-
-	(void)snprintf(line, sizeof(line), "id = \"%s\"", uuid);
-	return strstr(text, line);
-}
 
 static int member_check(void *ctx, const char *group, unsigned int nodeid)
 {
@@ -37,7 +30,7 @@ static int member_check(void *ctx, const char *group, unsigned int nodeid)
 		return 0;
 	record_vg_uuid(dm_uuid, vg_uuid);
 	record_lv_uuid(dm_uuid, lv_uuid);
-	if (!has_id(search->text, vg_uuid) || has_id(search->text, lv_uuid))
+	if (!metadata_has_id(search->text, vg_uuid) || metadata_has_id(search->text, lv_uuid))
 		return 0;
 	cm_err_set(search->err, "node %u still writes to a snapshot that plain LVM has removed: "
 		   "retry when clvmd there has stopped it, or deactivate its origin", nodeid);

@@ -16,6 +16,7 @@
 #include "lib/locking/pv_hold.h"
 #include "lib/lvm/hung_devices.h"
 #include "lib/lvm/reap.h"
+#include "lib/metadata/metadata_search.h"
 #include "lib/metadata/vgtext.h"
 #include "lib/mirror/vg_policy.h"
 
@@ -27,8 +28,8 @@ static bool is_absent(const char *text, const struct vgtext_pv *pv, uint32_t nr)
 	struct pv_binding binding;
 	char area[24];
 
-	(void)snprintf(area, sizeof(area), "\"pv%u\", ", nr);
-	return (pv->is_flagged && strstr(text, area)) ||
+	(void)snprintf(area, sizeof(area), "pv%u", nr);
+	return (pv->is_flagged && metadata_has_value(text, "stripes", area)) ||
 	       (pv_binding_read(pv_key(pv->uuid), &binding) && hung_device_is_pinned(binding.dev));
 }
 
@@ -51,7 +52,7 @@ static bool writes_hang(const char *pv_uuid)
 
 static bool may_have_holds(const char *text)
 {
-	return strstr(text, POLICY_TAG_DEADLINE) && strstr(text, "lock_type = \"dlm\"");
+	return metadata_has_tag_prefix(text, POLICY_TAG_DEADLINE) && metadata_is_shared(text);
 }
 
 int held_pvs_check(const char *vg, const char *text, enum pv_reuse reuse, struct cm_errmsg *err)

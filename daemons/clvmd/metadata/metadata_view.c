@@ -12,6 +12,7 @@
 #include "daemons/clvmd/worker/work.h"
 #include "lib/device/pvdev.h"
 #include "lib/metadata/metadata_cache.h"
+#include "lib/metadata/metadata_search.h"
 
 #define OUTDATED_WARNING	"WARNING: outdated PV "
 #define CONFIRM_MS		1000
@@ -54,7 +55,7 @@ static void view_evaluate(struct metadata_view *view)
 bool metadata_view_has_torn_commit(const struct metadata_view *view)
 {
 	if (!view->has_older || view->lacks_pv || view->has_other_pvs || view->fork ||
-	    strstr(view->newest->text, "\"MISSING\"") || metadata_view_rolled_back(view, false))
+	    metadata_has_missing_pv(view->newest->text) || metadata_view_rolled_back(view, false))
 		return false;
 	if (view->checkpoint.seqno > view->newest->seqno)	/* all PVs were restored */
 		return false;
@@ -69,21 +70,21 @@ bool metadata_view_has_torn_commit(const struct metadata_view *view)
 bool metadata_view_is_rolled_back(const struct metadata_view *view,
 				  const struct metadata_copy *copy)
 {
-	return view->has_older && !view->fork && strstr(view->newest->text, copy->uuid) &&
+	return view->has_older && !view->fork && metadata_has_id(view->newest->text, copy->uuid) &&
 	       checkpoint_shows_rollback(view->checkpoint, view->newest, copy);
 }
 
 const struct metadata_copy *metadata_view_rolled_back(const struct metadata_view *view,
 						      bool is_new)
 {
-	char tag[sizeof(STALE_TAG_ROLLBACK) + MIR_UUID_BYTES + 2];
+	char tag[sizeof(STALE_TAG_ROLLBACK) + MIR_UUID_BYTES];
 
 	for (uint32_t i = 0; i < view->copies.count; i++) {
 		const struct metadata_copy *copy = &view->copies.copy[i];
 
-		(void)snprintf(tag, sizeof(tag), "\"" STALE_TAG_ROLLBACK "%s\"", copy->uuid);
+		(void)snprintf(tag, sizeof(tag), STALE_TAG_ROLLBACK "%s", copy->uuid);
 		if (metadata_view_is_rolled_back(view, copy) &&
-		    !(is_new && strstr(view->newest->text, tag)))
+		    !(is_new && metadata_has_value(view->newest->text, "tags", tag)))
 			return copy;
 	}
 	return NULL;

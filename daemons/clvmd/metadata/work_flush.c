@@ -7,6 +7,7 @@
 
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/metadata/metadata_flush.h"
+#include "lib/metadata/metadata_search.h"
 
 void work_flush_pvs(const struct work *w)
 {
@@ -41,7 +42,8 @@ void work_flush_labels(const struct metadata_view *view)
 	if (view->newest && !view->has_other_pvs)
 		return;
 	for (uint32_t i = 0; i < view->copies.count; i++)
-		if (!view->newest || !strstr(view->newest->text, view->copies.copy[i].uuid))
+		if (!view->newest ||
+		    !metadata_has_id(view->newest->text, view->copies.copy[i].uuid))
 			pv_flush(view->copies.copy[i].path);
 	if (!view->newest || vgtext_pvs_from_text(view->newest->text, view->vg, &listed, &err))
 		return;

@@ -20,6 +20,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/device/queue_limits.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/metadata_search.h"
 #include "lib/metadata/vg_model.h"
 #include "lib/mirror/stale_mark.h"
 #include "lib/mirror/store_read.h"
@@ -73,7 +74,8 @@ int job_mirror_stores(struct job_run *run)
 	char *text = NULL;
 	int r = metadata_read(vg, METADATA_NO_LOCK, &text, &err);
 
-	if (!r && strstr(text, POLICY_TAG_DUE) && !strstr(text, STALE_TAG_LEG))
+	if (!r && metadata_has_tag_prefix(text, POLICY_TAG_DUE) &&
+	    !metadata_has_tag_prefix(text, STALE_TAG_LEG))
 		model = vg_model_parse(text, vg, &err);
 	free(text);
 	if (!model)

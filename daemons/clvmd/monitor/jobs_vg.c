@@ -22,6 +22,7 @@
 #include "lib/daemon/pv_links.h"
 #include "lib/metadata/discards.h"
 #include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/metadata_search.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/metadata/store_layer.h"
 #include "lib/mirror/extent_map.h"
@@ -355,6 +356,13 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	return pass.is_complete ? 0 : -EAGAIN;
 }
 
+static bool has_leftovers(const char *text)
+{
+	return metadata_has_tag_prefix(text, DISCARD_TAG) ||
+	       metadata_has_tag_prefix(text, MIR_TAG_CREATING) ||
+	       metadata_has_tag_prefix(text, POLICY_TAG_DUE) || store_layers_have_orphan(text);
+}
+
 int job_metadata(struct job_run *run)
 {
 	static struct metadata_view view;
@@ -378,10 +386,7 @@ int job_metadata(struct job_run *run)
 	fact.copies.are_in_doubt = !view.newest || view.has_other_pvs || view.fork ||
 				   alarm_find_in_vg(ALARM_DUPLICATE_PV, vg->name, &alarm) ||
 				   alarm_find_in_vg(ALARM_METADATA_FORKED, vg->name, &alarm);
-	fact.copies.have_leftovers = view.newest && (strstr(view.newest->text, DISCARD_TAG) ||
-						     strstr(view.newest->text, MIR_TAG_CREATING) ||
-						     strstr(view.newest->text, POLICY_TAG_DUE) ||
-						     store_layers_have_orphan(view.newest->text));
+	fact.copies.have_leftovers = view.newest && has_leftovers(view.newest->text);
 	job_tell("", fact);
 	if (!view.newest)
 		return 0;

@@ -8,6 +8,7 @@
 
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/device/pvdev.h"
+#include "lib/metadata/metadata_search.h"
 #include "lib/metadata/vgtext.h"
 
 static int label_check(const char *path, json_t *answer)
@@ -77,7 +78,7 @@ static int removal_check(const char *both, json_t *answer)
 	char *text = newer_text(vg, json_array_get(pair, 1));
 
 	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
-		if (text && !strstr(text, DOC_KEY(pv)))
+		if (text && !metadata_has_id(text, DOC_KEY(pv)))
 			doc_set_add(answer, DOC_KEY(pv));
 	free(text);
 	return 0;

@@ -18,6 +18,7 @@
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/metadata_search.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/vg_policy.h"
 
@@ -155,7 +156,7 @@ void marks_notice_commit(const char *vg, const char *vg_uuid, const char *text)
 	marks_notice(vg, text);
 	if (stat(flags_note_path(vg_uuid), &note))
 		return;
-	if (strstr(text, "\"MISSING\""))
+	if (metadata_has_missing_pv(text))
 		pending_add(vg);
 	else if (time(NULL) - note.st_mtime > COMMAND_S)
 		(void)unlink(flags_note_path(vg_uuid));

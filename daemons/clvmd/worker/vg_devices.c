@@ -15,6 +15,7 @@
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/metadata/metadata_cache.h"
+#include "lib/metadata/metadata_search.h"
 #include "lib/metadata/pvlist.h"
 
 #define DUPLICATE_WARNING	"WARNING: Not using device "	/* PATH for PV UUID. */
@@ -97,7 +98,7 @@ static int listing_fill(struct listing *listing, const char *vg, const char *tex
 	listing->choice.vg = vg;
 	listing->choice.lockspace = vg_lockspace_instance(vg);
 	listing->choice.pv_count = listing->pvs->count;
-	if (!listing->choice.lockspace && !strstr(text, "lock_type = \"dlm\"")) {
+	if (!listing->choice.lockspace && !metadata_is_shared(text)) {
 		for (uint32_t i = 0; i < listing->pvs->count; i++)
 			pv_binding_forget(pv_key(listing->pvs->pv[i].uuid));
 		return 0;

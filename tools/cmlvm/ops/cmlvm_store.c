@@ -17,6 +17,7 @@
 #include "lib/metadata/store_layer.h"
 #include "lib/mirror/leg_source.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/rollback.h"
 #include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
@@ -203,7 +204,7 @@ static bool layers_set(const char *word, bool with_layers, const struct opts *op
 							      NULL;
 
 	return model && model->lock_args && *model->lock_args &&
-	       (with_layers || strstr(model->text, STORE_LAYER_SUFFIX "\",")) &&
+	       (with_layers || strlen(model->pvs->layered) > 1) &&
 	       metadata_edit(vg, opts, reprint, &with_layers) == STOCK_OK;
 }
 
@@ -237,7 +238,7 @@ static int current_leg_keep(const char *text, const char *vg, const char *name, 
 	for_each_leg(nr, mir_real_legs(mir) & ~kept)
 		leaving[count++] = mir->leg[nr].lv_name;
 	cm_err_set(err, "%s is being moved, or may have a stale leg", name);
-	r = mir->move || stale_legs_marked(mir) || strstr(text, STALE_TAG_ROLLBACK) ? -EBUSY :
+	r = mir->move || stale_legs_marked(mir) || rollback_text_is_tagged(text) ? -EBUSY :
 	    leg_source_check(mir, &view, kept, err);
 	if (!r)
 		r = mir_edit_leave(text, vg, name, leaving, count, NULL, edited, err);
