@@ -6,9 +6,8 @@
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 #include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
-#include "daemons/clvmd/metadata/freed_stores.h"
 #include "daemons/clvmd/metadata/late_writes.h"
-#include "daemons/clvmd/metadata/work_flush.h"
+#include "daemons/clvmd/metadata/vg_commit.h"
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/monitor/monitor.h"
 #include "daemons/clvmd/scrub/pace.h"
@@ -41,11 +40,10 @@ static const struct work_ops *const workers[] = {
 	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,
 	&work_scrub_record_ops, &work_scrub_digest_ops, &work_scrub_load_ops,
 	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
-	&work_lv_devices_ops, &work_rollback_ops, &work_unlocked_rollback_ops, &work_announce_ops,
-	&work_leg_change_ops, &work_freed_stores_ops, &work_lv_witness_ops, &work_copy_query_ops,
-	&work_freed_pvs_ops, &work_reused_extents_ops, &work_late_writes_ops, &work_lv_use_ops,
-	&work_command_ops, &work_lv_open_ops,
-	&work_pv_identity_ops, &work_accept_pv_ops, &work_flush_ops, &work_finish_ops,
+	&work_lv_devices_ops, &work_rollback_ops, &work_unlocked_rollback_ops,
+	&work_leg_change_ops, &work_lv_witness_ops, &work_copy_query_ops,
+	&work_late_writes_ops, &work_lv_use_ops, &work_command_ops, &work_lv_open_ops,
+	&work_pv_identity_ops, &work_accept_pv_ops, &work_vg_commit_ops, &work_finish_ops,
 };
 
 const struct work_ops *worker_find(const char *verb)

@@ -62,13 +62,20 @@ bool lvm_plain_is_inherited(void)
 	return false;
 }
 
-bool lvm_plain_reuses_extents(const char *command)
+enum extent_use lvm_plain_extent_use(const char *command)
 {
-	static const char *const names[] = { "lvconvert", "lvcreate", "lvextend", "lvresize",
-					     "pvmove", "vgreduce", "vgsplit", NULL };
+	static const struct {
+		const char *name;
+		enum extent_use use;
+	} table[] = {
+		{ "lvconvert", EXTENTS_REALLOCATE }, { "lvcreate", EXTENTS_ALLOCATE },
+		{ "lvextend", EXTENTS_ALLOCATE }, { "lvresize", EXTENTS_ALLOCATE },
+		{ "pvmove", EXTENTS_ALLOCATE }, { "vgreduce", EXTENTS_REMOVE },
+		{ "vgsplit", EXTENTS_REMOVE },
+	};
 
-	for (const char *const *name = names; *name; name++)
-		if (!strcmp(*name, command))
-			return true;
-	return false;
+	for (size_t i = 0; i < sizeof(table) / sizeof(*table); i++)
+		if (!strcmp(table[i].name, command))
+			return table[i].use;
+	return EXTENTS_UNUSED;
 }

@@ -5,6 +5,8 @@
 
 #include <stdbool.h>
 
+#include "lib/lvm/commit_plan.h"
+
 #define LVM_NAME "lvm"
 #define LVM_PLAIN_NAME "lvm.plain"
 
@@ -22,7 +24,6 @@ const char *lvm_plain_path(void);
 void lvm_plain_set_inherited(void);
 bool lvm_plain_is_inherited(void);
 
-/* Can @command give free extents to an LV, or take them out of their VG? */
-bool lvm_plain_reuses_extents(const char *command);
+enum extent_use lvm_plain_extent_use(const char *command);
 
 #endif

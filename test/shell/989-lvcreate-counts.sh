@@ -25,7 +25,7 @@ counts() {
 	echo "lvm=$(grep -c 'io_setup(' /tmp/command)" \
 		"commits=$(($(vgs --noheadings -o seqno vg) - before))" \
 		"workers=$(cat /tmp/{clvmd,command} |
-			grep -cE '"(activate|initlog|freed-stores|commit-check)"')" \
+			grep -cE '"(activate|initlog|vg-commit)"')" \
 		"devices=$(grep -c '^KERNEL.* add ' /tmp/events)" \
 		"cookies=$(sed -n '/^UDEV  /,/^$/p' /tmp/events | grep -c ^DM_COOKIE=)"
 	rm /tmp/events

@@ -13,7 +13,6 @@
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/lvm/hung_devices.h"
 #include "tools/common/cmlvm_worker.h"
 
 /* LVM has no special handling for EPERM, and so fails the command. */
@@ -21,10 +20,6 @@
 		LVMLOCKD_END
 #define CHUNK_BYTES	4096U
 #define VALUE_BYTES	160U
-#define LOCK_RETRIES	10
-#define LOCK_RETRY_MS	1000
-#define EXTENTS_RETRIES	15
-#define EXTENTS_RETRY_MS 2000
 
 /* Neither side sends a second message before it has a reply. free() the result; NULL at the end. */
 static char *message_read(int fd)
@@ -92,24 +87,6 @@ static bool is_busy(char *reply)
 	return reply && strtol(value_find(reply, "op_result"), NULL, 10) == -EAGAIN;
 }
 
-static const char *extents_verb(const char *command)
-{
-	if (!strcmp(command, "vgreduce") || !strcmp(command, "vgsplit"))
-		return "freed-pvs";
-	return strcmp(command, "lvconvert") ? "freed-stores" : "reused-extents";
-}
-
-int lock_relay_check_extents(const struct lock_relay *relay, const char *vg, struct cm_errmsg *err)
-{
-	struct worker_client worker;
-	int r;
-
-	hung_devices_pin(relay->command_pid);
-	r = worker_client_start(&worker, extents_verb(relay->command), vg, relay->check_arg, err);
-	worker_client_end(&worker);
-	return r;
-}
-
 /* Only with a checkpoint can this node find a restored PV. */
 static bool has_checkpoint(void)
 {
@@ -135,85 +112,36 @@ void lock_relay_mark_rollback(const char *vg, const char *check_arg)
 	worker_client_end(&worker);
 }
 
-/* clvmd needs the VG lock to stop a removed snapshot, so the command waits without it. */
-static char *lock_for_reuse(const struct lock_relay *relay, const char *vg, char *request)
+static char *vg_lock(const struct lock_relay *relay, struct worker_client *commit, const char *vg,
+		     char *request)
 {
+	bool is_upgraded = relay->commits_under_shared_lock && value_is(request, "mode", "sh");
 	struct pollfd command = { .fd = relay->command_fd, .events = POLLRDHUP };
-	struct cm_errmsg err;
+	struct cm_errmsg err = { .text = "another command holds its lock" };
 	int r = -EBUSY;
 
-	for (int i = 0; r == -EBUSY && i < EXTENTS_RETRIES; i++) {
+	worker_client_end(commit);	/* while any earlier lock is still held */
+	if (!is_upgraded && !value_is(request, "mode", "ex"))
+		return forward(relay, request);
+	for (int i = 0; r == -EBUSY && i < COMMIT_BUSY_TRIES; i++) {
 		char *reply;
 
-		if (i && poll(&command, 1, EXTENTS_RETRY_MS) > 0)
+		if (i && poll(&command, 1, COMMIT_BUSY_MS) > 0)
 			break;
+		mode_set(request, "ex");
 		reply = forward(relay, request);
-		if (!i || !is_busy(reply))
-			r = is_granted(reply) ? lock_relay_check_extents(relay, vg, &err) : 0;
+		if (is_granted(reply) || (is_upgraded && !is_busy(reply)))
+			r = commit_worker_start(commit, vg, relay->plan, relay->check_arg,
+						relay->command_pid, &err);
+		else if (!is_busy(reply) || !(i || is_upgraded))
+			r = 0;	/* LVM reports that, or asks again */
 		if (!r)
 			return reply;
 		free(reply);
 		mode_set(request, "un");
 		free(forward(relay, request));
-		mode_set(request, "ex");
 	}
 	(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
-	return strdup(REFUSAL);
-}
-
-void lock_relay_flush(const char *vg, const char *check_arg)
-{
-	struct worker_client worker;
-	struct cm_errmsg err;
-
-	if (worker_client_start(&worker, "flush-metadata", vg, check_arg, &err))
-		(void)fprintf(stderr, "  WARNING: A power cut could undo this change of %s: %s.\n",
-			      vg, err.text);
-	worker_client_end(&worker);
-}
-
-/* The VG that the command has locked for a commit, unless a commit-check worker will flush it. */
-static char unflushed_vg[VALUE_BYTES];
-
-/* Flushes and announces the command's commits while the lock is still held. */
-static void commits_end(const struct lock_relay *relay, struct worker_client *check)
-{
-	if (*unflushed_vg)
-		lock_relay_flush(unflushed_vg, relay->check_arg);
-	unflushed_vg[0] = '\0';
-	worker_client_end(check);
-}
-
-static char *vg_lock(const struct lock_relay *relay, struct worker_client *check, const char *vg,
-		     char *request)
-{
-	bool is_upgraded = relay->commits_under_shared_lock && value_is(request, "mode", "sh");
-	struct cm_errmsg err = { .text = "another command holds its lock" };
-	char *reply;
-
-	commits_end(relay, check);
-	if (is_upgraded)
-		mode_set(request, "ex");
-	reply = relay->reuses_extents && value_is(request, "mode", "ex") ?
-		lock_for_reuse(relay, vg, request) : forward(relay, request);
-	if (!relay->may_commit) {
-		if (is_granted(reply) && value_is(request, "mode", "ex"))
-			(void)snprintf(unflushed_vg, sizeof(unflushed_vg), "%s", vg);
-		return reply;
-	}
-	for (int i = 0; is_upgraded && is_busy(reply) && i < LOCK_RETRIES; i++) {
-		free(reply);
-		(void)poll(NULL, 0, LOCK_RETRY_MS);
-		reply = forward(relay, request);
-	}
-	if (!(is_upgraded && is_busy(reply)) &&
-	    (!(is_granted(reply) || is_upgraded) || !value_is(request, "mode", "ex") ||
-	     !worker_client_start(check, "commit-check", vg, relay->check_arg, &err)))
-		return reply;
-	(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
-	free(reply);
-	mode_set(request, "un");
-	free(forward(relay, request));
 	/* LVM carries on without a shared lock. It has not touched this VG yet. */
 	if (is_upgraded && getppid() == relay->command_pid)
 		(void)kill(relay->command_pid, SIGKILL);
@@ -253,7 +181,7 @@ static bool is_unexamined(const struct lock_relay *relay, const char *vg, char *
 		value_is(request, "request", "lock_lv") && !value_is(request, "mode", "un"));
 }
 
-static char *request_handle(const struct lock_relay *relay, struct worker_client *check,
+static char *request_handle(const struct lock_relay *relay, struct worker_client *commit,
 			    char *request)
 {
 	const char *name = value_find(request, "vg_name");
@@ -270,7 +198,7 @@ static char *request_handle(const struct lock_relay *relay, struct worker_client
 	    value_is(request, "mode", "ex"))
 		lock_relay_mark_rollback(vg, relay->check_arg);
 	if (value_is(request, "request", "lock_vg"))
-		return vg_lock(relay, check, vg, request);
+		return vg_lock(relay, commit, vg, request);
 	if (!value_is(request, "request", "lock_lv") || value_is(request, "mode", "un") ||
 	    relay->is_plain)
 		return forward(relay, request);
@@ -284,16 +212,16 @@ static char *request_handle(const struct lock_relay *relay, struct worker_client
 
 void lock_relay_run(const struct lock_relay *relay)
 {
-	struct worker_client check = { .channel = NULL };
+	struct worker_client commit = { .channel = NULL };
 	bool is_open = true;
 
 	while (is_open) {
 		char *request = message_read(relay->command_fd);
-		char *reply = request ? request_handle(relay, &check, request) : NULL;
+		char *reply = request ? request_handle(relay, &commit, request) : NULL;
 
 		is_open = reply && message_write(relay->command_fd, reply);
 		free(request);
 		free(reply);
 	}
-	commits_end(relay, &check);
+	worker_client_end(&commit);
 }

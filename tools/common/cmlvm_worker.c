@@ -10,6 +10,7 @@
 
 #include "base/process.h"
 #include "lib/daemon/paths.h"
+#include "lib/lvm/hung_devices.h"
 
 #define CLVMD_PATH CM_SBIN_DIR "/clvmd"
 
@@ -66,4 +67,23 @@ void worker_client_end(struct worker_client *worker)
 	worker->channel = NULL;
 	while (worker->pid > 0 && waitpid(worker->pid, NULL, 0) < 0 && errno == EINTR)
 		;
+}
+
+int commit_worker_start(struct worker_client *worker, const char *vg, struct commit_plan plan,
+			const char *check_arg, pid_t lvm, struct cm_errmsg *err)
+{
+	const char word[] = COMMIT_PLAN_WORD(plan);
+	char *arg;
+	int r;
+
+	cm_err_set(err, "out of memory");
+	if (asprintf(&arg, "words=%s\f%s", word, check_arg + strlen("words=")) < 0)
+		return -ENOMEM;
+	if (plan.use)
+		hung_devices_pin(lvm);
+	r = worker_client_start(worker, "vg-commit", vg, arg, err);
+	if (r)
+		worker_client_end(worker);
+	free(arg);
+	return r;
 }

@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/err.h"
+#include "lib/lvm/commit_plan.h"
 
 struct worker_client {
 	pid_t pid;
@@ -25,5 +26,17 @@ int worker_client_start(struct worker_client *worker, const char *verb, const ch
 			const char *arg, struct cm_errmsg *said) CM_MUST_CHECK;
 /* Ends the worker's input, and waits until it exits. */
 void worker_client_end(struct worker_client *worker);
+
+#define COMMIT_BUSY_TRIES	15
+#define COMMIT_BUSY_MS		2000
+
+/*
+ * Under the VG lock, before LVM commits in the process @lvm: starts the worker of clvmd's
+ * vg_commit.h. @check_arg is "words=" and the command's options that select devices. On success,
+ * end the worker before releasing the lock. After -EBUSY, release the lock and try again, because
+ * clvmd needs it to stop a removed snapshot.
+ */
+int commit_worker_start(struct worker_client *worker, const char *vg, struct commit_plan plan,
+			const char *check_arg, pid_t lvm, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -151,7 +151,8 @@ static int lv_dismiss(const char *name, struct cm_errmsg *err)
 		return -ENOENT;
 	}
 	cm_err_set(err, "the metadata was not changed");
-	if (!lock_proxy_start((struct lock_relay){ .may_commit = true }))
+	if (!lock_proxy_start((struct lock_relay){ .plan.proof = PROOF_BY_CHECK,
+						   .check_arg = (char *)"words=" }))
 		return -EIO;
 	r = lvm_cmd_run((char *const *)argv, TIMEOUT_S, NULL, err);
 	lock_proxy_stop();

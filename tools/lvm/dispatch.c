@@ -57,7 +57,7 @@ bool dispatch_is_for_cmlvm(char *const *argv)
 	if (!holds(cmlvm_commands, argv[1]) || !dispatch_has_cmlvm() || is_called_by_cmirror())
 		return false;
 	if (!strcmp(argv[0], LVM_PLAIN_NAME)) /* see stock_exec_plain() */
-		return lvm_plain_reuses_extents(argv[1]) && !is_absent(LVMLOCKD_SOCKET);
+		return lvm_plain_extent_use(argv[1]) && !is_absent(LVMLOCKD_SOCKET);
 	/* udev activates the local VGs at boot, which must not depend on cmlvm's libraries. */
 	return !holds((const char *const *)argv, "--autoactivation") || !is_absent(LVMLOCKD_SOCKET);
 }

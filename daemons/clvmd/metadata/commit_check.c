@@ -250,71 +250,49 @@ void commit_check_end(struct metadata_view *view)
 		metadata_peers_announce(view, 0);
 }
 
-/* ---- for a command of cmlvm, which holds the VG lock from before "ready" until its end ---- */
+/* ---- for a command of cmlvm ---- */
 
 static struct metadata_view command_view;
 
 /* @words: the command's options that select devices, each followed by a form feed. */
-static int command_scan(const char *vg, char *words, struct vg_devices *devices,
-			struct cm_errmsg *err)
+static int view_scan(struct metadata_view *view, const char *vg, char *words,
+		     struct vg_devices *devices, struct cm_errmsg *err)
 {
 	static char *option[LVM_CMD_OPTIONS_MAX + 1];
 
 	for (size_t i = 0; words && *words && i < LVM_CMD_OPTIONS_MAX; i++)
 		option[i] = strsep(&words, "\f");
 	*devices = (struct vg_devices){ .options = option, .is_command = true };
-	return metadata_view_scan_with(&command_view, vg, devices, err);
+	return metadata_view_scan_with(view, vg, devices, err);
 }
 
-static int command_prepare(struct work *w, struct cm_errmsg *err)
+int commit_check_scan(const struct work *w, struct metadata_view *view, struct cm_errmsg *err)
 {
 	struct vg_devices devices;
-	int r = command_scan(w->vg, (char *)w->words, &devices, err);
+	int r = view_scan(view, w->vg, (char *)w->words, &devices, err);
 
 	if (!vg_lockspace_instance(w->vg) &&
-	    (!command_view.newest || !metadata_is_shared(command_view.newest->text))) {
-		metadata_view_close(&command_view);
+	    (!view->newest || !metadata_is_shared(view->newest->text))) {
+		metadata_view_close(view);
 		return 0;
 	}
-	if (!r && devices.is_corrected) {	/* the command would commit to that device */
-		cm_err_set(err, "%s: hide it from LVM, or use another node. If the PV has moved "
-			   "there, run cmirrorctl accept-pv", devices.refused);
-		return -ENOTUNIQ;
-	}
-	if (!r)
-		r = w->is_test ? verdict(&command_view, 0, &(uint64_t){ 0 }, err) :
-				 commit_check_begin(&command_view, 0, err);
-	return r < 0 ? r : 0;
+	if (r || !devices.is_corrected)
+		return r;
+	/* The command would commit to that device. */
+	cm_err_set(err, "%s: hide it from LVM, or use another node. If the PV has moved there, "
+		   "run cmirrorctl accept-pv", devices.refused);
+	return -ENOTUNIQ;
 }
 
-static int command_run(struct work *w)
+static int try_prepare(struct work *w, struct cm_errmsg *err)
 {
-	(void)w;
-	(void)work_order_read();
-	commit_check_end(&command_view);
-	work_flush_labels(&command_view);
-	metadata_view_close(&command_view);
-	return 0;
+	int r = commit_check_scan(w, &command_view, err);
+
+	return r || !command_view.lvm_text ? r : verdict(&command_view, 0, &(uint64_t){ 0 }, err);
 }
 
 const struct work_ops work_commit_check_ops = {
-	.verb = "commit-check", .prepare = command_prepare, .run = command_run,
-};
-
-static int announce_prepare(struct work *w, struct cm_errmsg *err)
-{
-	struct vg_devices devices;
-	int r = command_scan(w->vg, (char *)w->words, &devices, err);
-
-	if (r || !command_view.newest)
-		return r;
-	work_flush_view(&command_view);
-	metadata_peers_announce(&command_view, 0);
-	return 0;
-}
-
-const struct work_ops work_announce_ops = {
-	.verb = "commit-announce", .prepare = announce_prepare, .is_recovery = true,
+	.verb = "commit-verdict", .prepare = try_prepare, .is_recovery = true,
 };
 
 /* The cache reads every PV, even one that the command's options hide because it hangs. */
@@ -327,7 +305,7 @@ static int rollback_prepare(struct work *w, struct cm_errmsg *err)
 
 	free(uniform);
 	if (is_settled || !vg_lockspace_instance(w->vg) ||
-	    command_scan(w->vg, (char *)w->words, &devices, err))
+	    view_scan(&command_view, w->vg, (char *)w->words, &devices, err))
 		return 0;
 	checkpoint_peers_ask(&command_view);
 	if (!metadata_view_rolled_back(&command_view, true) &&
@@ -354,7 +332,8 @@ static int unlocked_rollback_prepare(struct work *w, struct cm_errmsg *err)
 
 	if (vg_lockspace_instance(w->vg))
 		return rollback_prepare(w, err);
-	if (command_scan(w->vg, (char *)w->words, &devices, err) || command_view.lacks_pv)
+	if (view_scan(&command_view, w->vg, (char *)w->words, &devices, err) ||
+	    command_view.lacks_pv)
 		return 0;
 	checkpoint_peers_ask(&command_view);
 	if (!metadata_view_rolled_back(&command_view, true))
@@ -379,7 +358,7 @@ static int lv_devices_prepare(struct work *w, struct cm_errmsg *err)
 	char *words = (char *)w->words, *lv = strsep(&words, "\f");
 	struct vg_devices devices;
 	struct mir *mir = NULL;
-	int r = command_scan(w->vg, words, &devices, err);
+	int r = view_scan(&command_view, w->vg, words, &devices, err);
 
 	if (r || !devices.is_corrected)
 		return r == -ENOTUNIQ ? r : 0;

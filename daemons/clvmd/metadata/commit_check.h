@@ -24,12 +24,16 @@ int commit_check_try(const char *vg, const struct vgtext_pvs *pvs, unsigned int 
 int commit_check_supersede(struct metadata_view *view, const struct metadata_copy *chosen,
 			   uint64_t seqno, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/*
+ * Reads the VG as a command of cmlvm would, whose options it takes out of w->words. For a VG that
+ * is not shared, it returns 0 and leaves @view closed.
+ */
+int commit_check_scan(const struct work *w, struct metadata_view *view,
+		      struct cm_errmsg *err) CM_MUST_CHECK;
+
 extern const struct work_ops work_checkpoint_ops;
 /* cmlvm and cmirrorctl start these themselves. */
 extern const struct work_ops work_commit_check_ops, work_force_metadata_ops, work_lv_devices_ops;
 extern const struct work_ops work_rollback_ops, work_unlocked_rollback_ops;
-
-/* For a PV that has gone during a transaction that needed no check. */
-extern const struct work_ops work_announce_ops;
 
 #endif

@@ -11,9 +11,4 @@
 /* Under the VG lock. -EBUSY if a node has attached a store that the VG's metadata @text lacks. */
 int freed_stores_check(const char *text, struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* The same for a command of cmlvm, with the arguments of the worker commit-check. */
-extern const struct work_ops work_freed_stores_ops;
-/* Likewise for one that frees extents first, and one that removes PVs from the VG. */
-extern const struct work_ops work_reused_extents_ops, work_freed_pvs_ops;
-
 #endif

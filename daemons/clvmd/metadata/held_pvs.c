@@ -55,7 +55,7 @@ static bool may_have_holds(const char *text)
 	return metadata_has_tag_prefix(text, POLICY_TAG_DEADLINE) && metadata_is_shared(text);
 }
 
-int held_pvs_check(const char *vg, const char *text, enum pv_reuse reuse, struct cm_errmsg *err)
+int held_pvs_check(const char *vg, const char *text, enum extent_use use, struct cm_errmsg *err)
 {
 	struct vg_model *model;
 	int r = 0;
@@ -68,9 +68,9 @@ int held_pvs_check(const char *vg, const char *text, enum pv_reuse reuse, struct
 	for (uint32_t i = 0; !r && i < model->pvs->count; i++) {
 		const struct vgtext_pv *pv = &model->pvs->pv[i];
 
-		if (reuse == PV_REMOVE || !is_absent(text, pv, i))
+		if (use == EXTENTS_REMOVE || !is_absent(text, pv, i))
 			r = pv_hold_check(vg, pv->uuid, err);
-		if (r == -EBUSY && reuse == PV_ALLOCATE &&
+		if (r == -EBUSY && use == EXTENTS_ALLOCATE &&
 		    late_writes_spare_free_extents(model, pv->uuid))
 			r = writes_hang(pv->uuid) ? -ETIMEDOUT : 0;
 	}
@@ -78,7 +78,7 @@ int held_pvs_check(const char *vg, const char *text, enum pv_reuse reuse, struct
 	return r;
 }
 
-int held_pvs_check_scanned(const char *vg, const char *text, enum pv_reuse reuse,
+int held_pvs_check_scanned(const char *vg, const char *text, enum extent_use use,
 			   struct cm_errmsg *err)
 {
 	struct vgtext_pvs *pvs = NULL;
@@ -90,7 +90,7 @@ int held_pvs_check_scanned(const char *vg, const char *text, enum pv_reuse reuse
 		return 0;
 	r = vgtext_pvs_from_text(text, vg, &pvs, err) ?:
 	    vgtext_read(pvs, vg, pvs->vg_uuid, &stored, &seqno, err) ?:
-	    held_pvs_check(vg, stored, reuse, err);
+	    held_pvs_check(vg, stored, use, err);
 	vgtext_pvs_free(pvs);
 	free(stored);
 	return r;

@@ -5,18 +5,13 @@
 
 #include "base/assert.h"
 #include "base/err.h"
-
-enum pv_reuse {
-	PV_ALLOCATE,	/* only from those that LVM sees; needs hung_devices_pin() */
-	PV_REALLOCATE,	/* likewise, but also the extents that the command itself frees */
-	PV_REMOVE,	/* the hold would not follow the disk into another VG */
-};
+#include "lib/lvm/commit_plan.h"
 
 /* For the PVs in the stored metadata @text. Returns as pv_hold_check(). */
-int held_pvs_check(const char *vg, const char *text, enum pv_reuse reuse,
+int held_pvs_check(const char *vg, const char *text, enum extent_use use,
 		   struct cm_errmsg *err) CM_MUST_CHECK;
 /* The same for a text from LVM, which also flags each PV that only its own scan has missed. */
-int held_pvs_check_scanned(const char *vg, const char *text, enum pv_reuse reuse,
+int held_pvs_check_scanned(const char *vg, const char *text, enum extent_use use,
 			   struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

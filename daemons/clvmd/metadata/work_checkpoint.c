@@ -10,8 +10,8 @@
 
 #include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
-#include "lib/locking/lvmlockd.h"
 #include "lib/metadata/metadata_cache.h"
+#include "lib/metadata/transaction.h"
 #include "lib/metadata/vgtext_write.h"
 
 #define LOCK_WAIT_S 5U
@@ -59,18 +59,16 @@ static int checkpoint_prepare(struct work *w, struct cm_errmsg *err)
 {
 	struct metadata_view view = { .pv_count = 0 };
 	char *text = metadata_cache_get(w->vg, NULL);
-	int fd, r = text ? 0 : vg_devices_scan(w->vg, &(struct vg_devices){ 0 }, &text, NULL, err);
+	int r = text ? 0 : vg_devices_scan(w->vg, &(struct vg_devices){ 0 }, &text, NULL, err);
 
 	if (!r)
 		r = vgtext_pvs_from_text(text, w->vg, &w->pvs, err);
 	if (!r)
 		r = metadata_view_open(&view, w->vg, w->pvs, err);
 	if (!r && !view.lacks_pv) {
-		r = lvmlockd_vg_hold(w->vg, w->words, LVMLOCKD_EX, LOCK_WAIT_S, &fd, err);
-		if (!r) {
-			r = texts_commit(&view, w->pvs, err);
-			lvmlockd_vg_release(w->vg, w->words, fd);
-		}
+		r = transaction_begin(w->vg, w->words, LOCK_WAIT_S, err) ?:
+		    texts_commit(&view, w->pvs, err);
+		transaction_end();
 	}
 	if (!r && !view.lacks_pv && !is_uniform(&view)) {
 		cm_err_set(err, "its PVs have different versions of the metadata");

@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "daemons/clvmd/metadata/work_flush.h"
 
-#include <errno.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/metadata/metadata_flush.h"
 #include "lib/metadata/metadata_search.h"
 
@@ -52,17 +48,3 @@ void work_flush_labels(const struct metadata_view *view)
 			pv_flush(listed->pv[i].path);
 	vgtext_pvs_free(listed);
 }
-
-static int command_flush(struct work *w, struct cm_errmsg *err)
-{
-	char *text;
-	int r = work_vg_read_as_command(w, &text, err);
-
-	if (r)
-		return r == -ENOENT ? 0 : r;
-	r = metadata_flush_text(text, w->vg, err);
-	free(text);
-	return r;
-}
-
-const struct work_ops work_flush_ops = { .verb = "flush-metadata", .prepare = command_flush };

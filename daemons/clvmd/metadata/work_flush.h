@@ -12,7 +12,4 @@ void work_flush_view(const struct metadata_view *view);
 /* The PVs that a commit of this node has added to the VG or removed since @view was opened. */
 void work_flush_labels(const struct metadata_view *view);
 
-/* cmlvm starts it after a commit that no commit-check worker flushes. */
-extern const struct work_ops work_flush_ops;
-
 #endif

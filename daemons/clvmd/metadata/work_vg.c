@@ -6,9 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/freed_stores.h"
-#include "daemons/clvmd/metadata/held_pvs.h"
+#include "daemons/clvmd/metadata/vg_commit.h"
 #include "daemons/clvmd/metadata/work_flush.h"
 #include "daemons/clvmd/metadata/work_lvm_checks.h"
 #include "daemons/clvmd/metadata/work_vg.h"
@@ -17,7 +16,6 @@
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/lvm/lvm_version.h"
-#include "lib/metadata/discards.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/transaction.h"
 
@@ -56,38 +54,41 @@ int work_vg_lock(struct work *w, struct cm_errmsg *err)
 	return work_check_reservation(w, err);
 }
 
+static enum extent_use extent_use_of(const struct lv_change *change)
+{
+	if (!lv_change_allocates(change))
+		return EXTENTS_UNUSED;
+	return change->op != CHANGE_RESIZE && lv_change_frees(change) ? EXTENTS_REALLOCATE :
+									EXTENTS_ALLOCATE;
+}
+
 /* Before the first command that could write, which in an online change precedes the suspend. */
 static int commit_permit(const char *words, struct cm_errmsg *err)
 {
 	const struct work *w = held.work;
 	bool only_reads = !strncmp(words, "vgck\t", 5) && words[5] != '-';
+	enum extent_use use;
 	int r;
 
 	if (!transaction_is_open() || held.is_checked || only_reads)
 		return 0;
 	if (w->is_test)
 		return commit_check_try(w->vg, w->pvs, held.commit_flags, err);
-	r = metadata_view_open(&held.view, w->vg, w->pvs, err);
-	/* Marks use no extents, and writes may be waiting for them. */
-	if (!r && held.view.newest && !(held.commit_flags & COMMIT_ANY_NODE))
-		r = freed_stores_check(held.view.newest->text, err);
-	if (!r && held.view.newest && lv_change_allocates(&w->change)) {
-		bool also_frees = w->change.op != CHANGE_RESIZE && lv_change_frees(&w->change);
-
+	use = extent_use_of(&w->change);
+	if (use)
 		hung_devices_pin(getpid());
-		r = held_pvs_check(w->vg, held.view.newest->text,
-				   also_frees ? PV_REALLOCATE : PV_ALLOCATE, err);
-	}
+	r = metadata_view_open(&held.view, w->vg, w->pvs, err);
+	/* LVM may place a log unasked. Marks use no extents, and writes may be waiting for them. */
+	if (!r && !use && held.view.newest && !(held.commit_flags & COMMIT_ANY_NODE))
+		r = freed_stores_check(held.view.newest->text, err);
 	if (!r)
-		r = commit_check_begin(&held.view, held.commit_flags, err);
+		r = vg_commit_begin(&held.view, w->pvs, use, held.commit_flags, err);
 	/* An online change tells by the sequence number whether it has committed. */
 	if (r > 0 && !(held.commit_flags & COMMIT_ANY_NODE)) {
 		cm_err_set(err, "the metadata of %s had to be renumbered: try again", w->vg);
 		return -EAGAIN;
 	}
 	held.is_checked = r >= 0;
-	if (held.is_checked && held.view.newest && lv_change_allocates(&w->change))
-		free(discards_issue(held.view.newest->text, w->vg, w->pvs));
 	return r < 0 ? r : 0;
 }
 

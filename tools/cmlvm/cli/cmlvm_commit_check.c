@@ -58,16 +58,14 @@ static char *check_arg_build(const struct opts *opts)
 	return arg;
 }
 
-bool commit_check_start(struct worker_client *check, const char *vg, const struct opts *opts)
+int commit_start(struct worker_client *worker, const char *vg, struct commit_plan plan,
+		 const struct opts *opts, struct cm_errmsg *err)
 {
 	char *arg = check_arg_build(opts);
-	struct cm_errmsg err;
-	int r = worker_client_start(check, "commit-check", vg, arg, &err);
+	int r = commit_worker_start(worker, vg, plan, arg, getpid(), err);
 
-	if (r)
-		(void)fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
 	free(arg);
-	return !r;
+	return r;
 }
 
 /* Returns whether the command needs the proxy. */
@@ -75,24 +73,24 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 {
 	bool is_checked = words_hold(PARTIAL_COMMITS, argv[0]), is_vgck = !strcmp(argv[0], "vgck");
 	bool commits = !relay->is_plain && (is_checked || words_hold(OTHER_COMMITS, argv[0]));
-	bool checks_all = commit_check_is_alarmed(), is_test;
+	bool checks_all = commit_check_is_alarmed(), is_test, may_commit;
 	struct opts opts;
 
-	relay->reuses_extents = lvm_plain_reuses_extents(argv[0]);
-	relay->command = argv[0];
+	relay->plan.use = lvm_plain_extent_use(argv[0]);
 	relay->has_failed_lookup = commits && has_failed_lookup;
 	relay->known_vgs = known_vgs.word;
 	for (char *const *word = argv; *word; word++)	/* --updatemetadata */
 		relay->commits_under_shared_lock |= is_vgck && !strncmp(*word, "--u", 3);
 	opts_parse(opt_defs_of(argv[0]), (char **)argv, &opts);
 	is_test = is_checked && opts_has(&opts, "test");
-	relay->may_commit = !is_checked || !opts_has_any(&opts, NO_COMMIT_OPTIONS) ||
-			    *opts.unknown || opts_has_any(&opts, COMMIT_OPTIONS);
-	relay->marks_rollback = commits && relay->may_commit;
-	relay->may_commit &= (is_checked || checks_all) && !relay->is_plain;
+	may_commit = !is_checked || !opts_has_any(&opts, NO_COMMIT_OPTIONS) || *opts.unknown ||
+		     opts_has_any(&opts, COMMIT_OPTIONS);
+	relay->marks_rollback = commits && may_commit;
+	relay->plan.proof = may_commit && (is_checked || checks_all) && !relay->is_plain ?
+			    PROOF_BY_CHECK : PROOF_BY_LVM;
 	relay->check_arg = check_arg_build(&opts);
 	opts_free(&opts);
-	return !is_test && (relay->marks_rollback || relay->reuses_extents || checks_all ||
+	return !is_test && (relay->marks_rollback || relay->plan.use || checks_all ||
 			    relay->has_failed_lookup);
 }
 
@@ -129,25 +127,20 @@ bool commit_is_unlocked(char *const *argv)
 
 void commit_flush_unlocked(char *const *argv)
 {
+	struct worker_client worker;
+	struct cm_errmsg err;
 	struct opts opts;
-	char *arg;
 
 	opts_parse(opt_defs_of(argv[0]), (char **)argv, &opts);
-	arg = check_arg_build(&opts);
-	if (opts.positional_count && !opts_has_any(&opts, "help longhelp version test list"))
-		lock_relay_flush(basename(opts.positional[0]), arg);
-	free(arg);
+	if (opts.positional_count && !opts_has_any(&opts, "help longhelp version test list")) {
+		if (commit_start(&worker, basename(opts.positional[0]),
+				 (struct commit_plan){ .proof = PROOF_BY_LVM }, &opts, &err))
+			(void)fprintf(stderr, "  WARNING: This change is not flushed: %s.\n",
+				      err.text);
+		else
+			worker_client_end(&worker);
+	}
 	opts_free(&opts);
-}
-
-int commit_check_extents(const char *vg, const struct opts *opts, struct cm_errmsg *err)
-{
-	struct lock_relay own = { .command = opts->argv[0], .command_pid = getpid(),
-				  .check_arg = check_arg_build(opts) };
-	int r = lock_relay_check_extents(&own, vg, err);
-
-	free(own.check_arg);
-	return r;
 }
 
 void commit_check_rollback(const char *vg, const struct opts *opts)
@@ -158,26 +151,16 @@ void commit_check_rollback(const char *vg, const struct opts *opts)
 	free(arg);
 }
 
-static void worker_run(const char *verb, const char *vg, const struct opts *opts)
+void commit_check_unlocked_rollback(const char *vg, const struct opts *opts)
 {
 	char *arg = check_arg_build(opts);
 	struct worker_client worker;
 	struct cm_errmsg err;
 
-	if (worker_client_start(&worker, verb, vg, arg, &err))
+	if (worker_client_start(&worker, "unlocked-rollback", vg, arg, &err))
 		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
 	worker_client_end(&worker);
 	free(arg);
-}
-
-void commit_check_unlocked_rollback(const char *vg, const struct opts *opts)
-{
-	worker_run("unlocked-rollback", vg, opts);
-}
-
-void commit_announce(const char *vg, const struct opts *opts)
-{
-	worker_run("commit-announce", vg, opts);
 }
 
 void commit_check_forced_lock_type(const struct opts *opts)

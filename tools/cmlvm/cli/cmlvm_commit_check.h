@@ -16,10 +16,8 @@ bool commit_check_arm(char *const *argv);
 bool commit_check_arm_plain(char *const *argv);
 /* Could @argv commit to a shared VG without its lock, and thus unseen by the proxy? */
 bool commit_is_unlocked(char *const *argv);
-/* After such a command: see lock_relay_flush(). */
+/* After such a command: makes its commit durable, or prints a warning. */
 void commit_flush_unlocked(char *const *argv);
-/* See lock_relay_check_extents(). */
-int commit_check_extents(const char *vg, const struct opts *opts, struct cm_errmsg *err);
 /* Is a fork or a clone known, so that every command needs the check? */
 bool commit_check_is_alarmed(void);
 /*
@@ -29,11 +27,9 @@ bool commit_check_is_alarmed(void);
 void commit_check_note_lookup(const char *vg);
 /* For a lookup on which the command does not depend. */
 void commit_check_forget_failure(void);
-/*
- * The check itself, for a caller that holds the VG lock. Returns false after a message. Call
- * worker_client_end() in any case, before releasing the lock.
- */
-bool commit_check_start(struct worker_client *check, const char *vg, const struct opts *opts);
+/* commit_worker_start(), for commits of this process. */
+int commit_start(struct worker_client *worker, const char *vg, struct commit_plan plan,
+		 const struct opts *opts, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Before the VG lock and any choice of a leg: see lock_relay_mark_rollback(). */
 void commit_check_rollback(const char *vg, const struct opts *opts);
 
@@ -41,11 +37,5 @@ void commit_check_rollback(const char *vg, const struct opts *opts);
 void commit_check_unlocked_rollback(const char *vg, const struct opts *opts);
 /* Calls that if this vgchange forces a lock type. */
 void commit_check_forced_lock_type(const struct opts *opts);
-
-/*
- * Flushes the newest metadata and tells all nodes of it. They take that version for the latest, so
- * the caller must have seen all PVs agree since it took the VG lock.
- */
-void commit_announce(const char *vg, const struct opts *opts);
 
 #endif

@@ -12,8 +12,6 @@
 #include "lib/daemon/paths.h"
 #include "lib/lvm/archive.h"
 #include "lib/metadata/metadata_cache.h"
-#include "lib/metadata/metadata_flush.h"
-#include "lib/metadata/pvlist.h"
 #include "lib/metadata/shadow_vg.h"
 #include "lib/metadata/transaction.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
@@ -22,15 +20,12 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
 #define VG_WAIT_S	300U
-#define BUSY_TRIES	15
-#define BUSY_MS		2000
 
 static struct vg_model *model;
 static bool is_from_cache;	/* so the VG is healthy, and clvmd has checked its devices */
 static bool is_final;		/* read under the lock, and nothing has run since */
-static bool is_unchecked;	/* the open transaction has needed no commit check so far */
-static bool was_partial;	/* at its last commit check */
-static struct worker_client check;
+static bool was_partial;	/* when the running commit worker was started */
+static struct worker_client commit;
 
 /* ---- reading ---- */
 
@@ -112,7 +107,7 @@ static int failure(const char *vg, const struct cm_errmsg *err)
 	return STOCK_FAILED;
 }
 
-static int lock_failure(const char *vg, int r, struct cm_errmsg *err)
+static int lock_failure(const char *vg, struct cm_errmsg *err)
 {
 	char here[128] = "", lockspace[256];
 
@@ -122,86 +117,69 @@ static int lock_failure(const char *vg, int r, struct cm_errmsg *err)
 			   vg);
 	(void)gethostname(here, sizeof(here) - 1);
 	cm_err_wrap(err, "%s", here);
+	return failure(vg, err);
+}
+
+/* Ends any earlier worker first, which tells the other nodes of a PV that has gone meanwhile. */
+static int worker_start(const char *vg, const struct opts *opts, enum extent_use use,
+			struct cm_errmsg *err)
+{
+	struct commit_plan plan = { use, PROOF_BY_CHECK };
+	int r;
+
+	worker_client_end(&commit);
+	if (is_from_cache && !commit_check_is_alarmed())
+		plan.proof = PROOF_BY_AGREEMENT;
+	is_final &= plan.proof != PROOF_BY_CHECK;	/* which can raise the sequence number */
+	r = commit_start(&commit, vg, plan, opts, err);
+	was_partial = !r && model->is_partial;
 	return r;
-}
-
-/* clvmd needs the VG lock to stop a removed snapshot, so the command waits without it. */
-static int lock_take(const char *vg, const struct opts *opts, bool allocates, struct cm_errmsg *err)
-{
-	for (int tries = 1;; tries++) {
-		int r = transaction_begin(vg, model->lock_args, VG_WAIT_S, err);
-
-		if (r)
-			return lock_failure(vg, r, err);
-		r = allocates ? commit_check_extents(vg, opts, err) : 0;
-		if (r != -EBUSY || tries == BUSY_TRIES || interrupts_seen())
-			return r;
-		transaction_end();
-		(void)poll(NULL, 0, BUSY_MS);
-	}
-}
-
-static int check_start(const char *vg, const struct opts *opts)
-{
-	if (is_unchecked)	/* the check covers only later commits */
-		commit_announce(vg, opts);
-	worker_client_end(&check);
-	is_unchecked = false;
-	is_final = false;	/* the check can raise the sequence number */
-	if (!commit_check_start(&check, vg, opts)) {
-		worker_client_end(&check);	/* so that metadata_end() flushes */
-		return STOCK_FAILED;
-	}
-	was_partial = model->is_partial;
-	return metadata_model(vg, opts) ? STOCK_OK : STOCK_FAILED;
 }
 
 int metadata_begin(const char *vg, const struct opts *opts, enum extent_use use)
 {
 	struct cm_errmsg err;
+	int r;
 
 	if ((!model || strcmp(model->src.vg_name, vg) != 0) && !metadata_model(vg, opts))
 		return STOCK_FAILED;
 	commit_check_rollback(vg, opts);
-	if (lock_take(vg, opts, use == MAY_ALLOCATE, &err))
+	for (int tries = 1;; tries++) {
+		if (transaction_begin(vg, model->lock_args, VG_WAIT_S, &err))
+			return lock_failure(vg, &err);
+		if (!metadata_model(vg, opts))
+			return STOCK_FAILED;
+		r = worker_start(vg, opts, use, &err);
+		if (r != -EBUSY || tries == COMMIT_BUSY_TRIES || interrupts_seen())
+			break;
+		metadata_end();
+		(void)poll(NULL, 0, COMMIT_BUSY_MS);
+	}
+	if (r)
 		return failure(vg, &err);
-	if (!metadata_model(vg, opts))
-		return STOCK_FAILED;
-	was_partial = false;
-	is_unchecked = is_from_cache && !commit_check_is_alarmed();
-	return is_unchecked ? STOCK_OK : check_start(vg, opts);
-}
-
-static bool has_unreadable_pv(void)
-{
-	const struct vgtext_pvs *pvs = model->pvs;
-	uint64_t stamp;
-
-	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++)
-		if (vgtext_pv_is_absent(pv) ||
-		    (!pvlist_is_suspended(pv->path) && vgtext_stamp(pv, &stamp)))
-			return true;
-	return false;
+	return metadata_model(vg, opts) ? STOCK_OK : STOCK_FAILED;
 }
 
 int metadata_run(const char *vg, const struct args *words, const struct opts *opts)
 {
+	struct cm_errmsg err;
 	int code;
 
 	if (!metadata_model_quietly(vg, opts))
 		return STOCK_FAILED;
 	/* A PV has gone since the transaction began. */
-	if (transaction_is_open() && model->is_partial && !was_partial && check_start(vg, opts))
-		return STOCK_FAILED;
+	if (transaction_is_open() && model->is_partial && !was_partial) {
+		if (worker_start(vg, opts, EXTENTS_UNUSED, &err))
+			return failure(vg, &err);
+		if (!metadata_model(vg, opts))
+			return STOCK_FAILED;
+	}
 	transaction_select(vg, model->pvs);
 	if (words->count > TRANSACTION_WORDS_MAX && transaction_is_open() && !model->is_partial)
 		code = stock_run_unlocked(words);
 	else
 		code = stock_run_by(transaction_exec, words);
 	shadow_vg_close();
-	/* LVM may have committed without that PV, which the other nodes must learn. */
-	if (is_unchecked && has_unreadable_pv())
-		commit_announce(vg, opts);
 	is_final = false;
 	return code;
 }
@@ -248,21 +226,16 @@ int metadata_commit(const char *vg, const char *text, const struct opts *opts)
 	return code;
 }
 
-void metadata_end(const char *vg)
+void metadata_end(void)
 {
-	struct cm_errmsg err;
-
-	if (transaction_is_open() && !check.channel && model && metadata_flush(model->pvs, &err))
-		(void)fprintf(stderr, "  WARNING: A power cut could undo this change of %s: %s.\n",
-			      vg, err.text);
-	worker_client_end(&check);	/* which flushes too */
+	worker_client_end(&commit);
 	transaction_end();
-	is_final = is_unchecked = false;
+	is_final = false;
 }
 
 int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edit, const void *ctx)
 {
-	int code = metadata_begin(vg, opts, NO_ALLOCATION);
+	int code = metadata_begin(vg, opts, EXTENTS_UNUSED);
 	struct cm_errmsg err;
 	char *edited = NULL;
 
@@ -271,7 +244,7 @@ int metadata_edit(const char *vg, const struct opts *opts, metadata_edit_fn *edi
 		code = failure(vg, &err);
 	if (code == STOCK_OK)
 		code = metadata_commit(vg, edited, opts);
-	metadata_end(vg);
+	metadata_end();
 	free(edited);
 	return code;
 }

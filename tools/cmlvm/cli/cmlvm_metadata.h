@@ -7,6 +7,7 @@
 #ifndef CMLVM_METADATA_H
 #define CMLVM_METADATA_H
 
+#include "lib/lvm/commit_plan.h"
 #include "lib/metadata/vg_model.h"
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 
@@ -23,16 +24,13 @@ const struct vg_model *metadata_model_quietly(const char *vg, const struct opts 
 /* Does it have a missing PV or a stale leg? Also true if it is unreadable. */
 bool vg_is_degraded(const char *vg, const struct opts *opts);
 
-/* An allocation has to wait while some node can still write to free extents. */
-enum extent_use { MAY_ALLOCATE, NO_ALLOCATION };
-
 /* Takes the VG lock and passes the checks that precede a commit. metadata_end() in any case. */
 int metadata_begin(const char *vg, const struct opts *opts, enum extent_use use);
 /* As stock_run(), through transaction_exec(). With --test, it needs no metadata_begin(). */
 int metadata_run(const char *vg, const struct args *words, const struct opts *opts);
 /* Commits an edited text, and renews the backup. */
 int metadata_commit(const char *vg, const char *text, const struct opts *opts);
-void metadata_end(const char *vg);
+void metadata_end(void);
 
 /*
  * A whole transaction for one edit, which affects no active LV and allocates nothing. That returns

@@ -32,7 +32,7 @@ static bool would_fork(const char *vg)
 {
 	struct worker_client check;
 	struct cm_errmsg err;
-	int r = worker_client_start(&check, "commit-check", vg, "test=1", &err);
+	int r = worker_client_start(&check, "commit-verdict", vg, NULL, &err);
 
 	worker_client_end(&check);
 	if (r != -EUCLEAN && r != -EXDEV && r != -ESTALE && r != -EHOSTDOWN && r != -ENOTUNIQ)

@@ -211,14 +211,12 @@ int inactive_change(const struct vg_lv *lv, const struct opts *opts)
 	opts_emit_without(opts, "verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	opts_emit_positional(opts, 1, &words);
-	code = metadata_begin(lv->vg, opts,
-			      lvm_plain_reuses_extents(opts->argv[0]) ? MAY_ALLOCATE :
-									NO_ALLOCATION);
+	code = metadata_begin(lv->vg, opts, lvm_plain_extent_use(opts->argv[0]));
 	if (code == STOCK_OK) {
 		code = metadata_run(lv->vg, &words, opts);
 		stock_messages_print(STOCK_SHOW_ALL);
 	}
-	metadata_end(lv->vg);
+	metadata_end();
 	args_free(&words);
 	return code;
 }

@@ -284,10 +284,10 @@ static int create_locked(struct new_mirror *new)
 int new_mirror_create(struct new_mirror *new)
 {
 	int code = opts_has(new->opts, "test") ? STOCK_OK :
-		   metadata_begin(new->lv->vg, new->opts, MAY_ALLOCATE);
+		   metadata_begin(new->lv->vg, new->opts, EXTENTS_ALLOCATE);
 
 	if (code == STOCK_OK)
 		code = create_locked(new);
-	metadata_end(new->lv->vg);
+	metadata_end();
 	return code;
 }
