@@ -8,7 +8,6 @@
 #include "tools/cmlvm/ops/cmlvm_former_pv.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
-#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_healing.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_partial.h"
@@ -47,7 +46,6 @@ static const struct command {
 static int parsed_run(struct opts *opts)
 {
 	const char *name = opts->argv[0];
-	int code;
 
 	if (!strcmp(name, "firstleg"))
 		return cmd_firstleg(opts);
@@ -64,9 +62,6 @@ static int parsed_run(struct opts *opts)
 	/* pvmove asks the guard only about what it leaves to plain LVM. */
 	if (strcmp(name, "pvmove") != 0 && guard_refuses(opts))
 		return STOCK_FAILED;
-	code = hand_over_run(opts);
-	if (code >= 0)
-		return code;
 	for (const struct command *at = commands; at < commands + CM_ARRAY_COUNT(commands); at++)
 		if (!strcmp(name, at->name))
 			return opts->is_malformed && !at->takes_malformed ? unread_run(opts) :

@@ -40,6 +40,8 @@ void convert_log_remirror(const struct vg_lv *lv, const struct opts *opts);
 /* lvconvert --repair (cmlvm_repair.c) and --replace (cmlvm_replace.c). */
 int repair_run(struct convert *c);
 int replace_run(struct convert *c);
+/* For ROUTE_REPAIR_IN_STEPS. */
+int repair_in_steps(const struct vg_lv *lv, const struct opts *opts);
 
 /* ---- what --replace uses of a repair; sets of sub-LVs are masks of mir_sub_at() ---- */
 

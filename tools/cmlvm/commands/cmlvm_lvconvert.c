@@ -17,6 +17,7 @@
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
+#include "tools/cmlvm/commands/cmlvm_convert_route.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_capacity.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
@@ -24,7 +25,6 @@
 #include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_geometry.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
-#include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_legs.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
@@ -34,10 +34,10 @@
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_source.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
-#include "tools/cmlvm/ops/cmlvm_unshared.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define REGION_MIN_BYTES 4096u
+#define NEXT_ROUTE NOT_FORWARDED
 
 /* ---- carrying it out ---- */
 
@@ -403,74 +403,7 @@ static int convert_and_wait(struct convert *c, struct opts *opts)
 	return progress_wait(&c->lv, progress_interval_s(c->opts));
 }
 
-/* ---- is it for us? ---- */
-
-/* A linear LV that several nodes may write becomes a mirror under them. */
-static bool is_live_linear(const struct vg_lv *lv, const struct opts *opts)
-{
-	const char *type = opts_value(opts, "type");
-
-	return lv->is_linear && lv->lock == VG_LOCK_DLM &&
-	       (type ? !strcmp(type, "mirror") : opts_has_any(opts, "mirrors repair")) &&
-	       (vg_lv_is_locked_shared(lv, opts) ||
-		(opts_has_any(opts, "type repair") && exclusive_keeps_new_mirror(lv, opts)));
-}
-
-/* Are the arguments after the first LVs, too? */
-static bool takes_lvs(const struct opts *opts)
-{
-	const char *type = opts_value(opts, "type");
-
-	return opts_has_any(opts, "merge mergemirrors mergesnapshot mergethin snapshot") ||
-	       (type && !strcmp(type, "snapshot"));
-}
-
-static bool find_live(const struct opts *opts, struct vg_lv *lv)
-{
-	size_t count = opts->positional_count && !takes_lvs(opts) ? 1 : opts->positional_count;
-
-	for (size_t i = 0; i < count; i++)
-		if (change_find(opts, i, lv) && (change_is_live(lv) ||
-						 (!i && is_live_linear(lv, opts))))
-			return true;
-	return false;
-}
-
-/*
- * Under a mirror policy, -m means a clustered mirror also for an LV that plain LVM runs or would
- * convert. So does --type mirror for a linear origin. Returns whether clvmd is to change it while
- * it stays active.
- */
-static bool policy_takes_over(struct vg_lv *lv, struct opts *opts)
-{
-	const char *type = opts_value(opts, "type"), *mirrors = opts_value(opts, "mirrors");
-	bool is_asked = type && lv->lock == VG_LOCK_DLM && lv->is_cow_origin && !lv->is_mirror &&
-			join_is_allowed(opts) && clvmd_is_running();
-
-	if (!(lv->policy.mirrors || is_asked) || !mirrors || strtol(mirrors, NULL, 10) < 1 ||
-	    (type && strcmp(type, "mirror") != 0) || opts_has(opts, "test") || lv->is_snapshot ||
-	    !(lv->is_linear || lv->is_mirror) || plan_needs_plain(opts))
-		return false;
-	opts_set(opts, "type", "mirror");
-	if (!lv->is_mirror && !lv->is_cow_origin)
-		return is_live_linear(lv, opts);
-	return lv->is_active_here && !hand_over_is_requested() && !exclusive_take_over(lv) &&
-	       find_live(opts, lv);
-}
-
-/* Only the legs or the log change, so whoever uses the LV notices nothing. */
-static bool keeps_data(const struct opts *opts)
-{
-	return !takes_lvs(opts) && !opts_has(opts, "splitsnapshot") && !plan_needs_plain(opts);
-}
-
-static bool changes_store(struct convert *c, const struct opts *opts)
-{
-	if (!keeps_data(opts))
-		return false;
-	return opts_has_any(opts, "mirrors repair type") ? store_find(&c->lv, opts, &c->lv) :
-	       store_find_mirrored(&c->lv, opts, &c->lv);
-}
+/* ---- the routes ---- */
 
 /* Without the module, the map above a running store cannot adapt to a mirror. */
 static bool store_can_convert(const struct vg_lv *lv, const struct opts *opts,
@@ -500,47 +433,62 @@ static int store_convert(struct convert *c, struct opts *opts)
 	return convert_and_wait(c, opts);
 }
 
-static bool may_unmirror(const struct opts *opts)
+/* A command that is refused must leave the LV with plain LVM. */
+static int take_over(struct convert *c, struct opts *opts)
 {
-	return opts_has_any(opts, "repair splitmirrors") ||
-	       strcmp(opts_value(opts, "type") ?: "mirror", "mirror") != 0 ||
-	       strtol(opts_value(opts, "mirrors") ?: "1", NULL, 10) <= 0;
+	struct convert trial = *c;
+	int code = precheck_command("lvconvert", opts) ?: legs_read(&c->lv, opts, &trial.legs) ?:
+		   plan_make(&c->lv, &trial.legs, opts, &trial.plan);
+
+	if (code == STOCK_OK && trial.plan.log_copies == LOG_COPIES_NEEDED)
+		code = log_copies_check(&trial.plan.log_copies, opts);
+	legs_free(&trial.legs);
+	if (code != STOCK_OK)
+		return code;
+	if (exclusive_take_over(&c->lv) || !change_find(opts, 0, &c->lv))
+		return NEXT_ROUTE;
+	return lv_refuses(&c->lv, opts, DO_CONVERT_LIVE) ? STOCK_FAILED : convert_and_wait(c, opts);
 }
 
-static int dispatch(struct convert *c, struct opts *opts, char **argv)
+static int route_take(enum convert_route route, struct convert *c, struct opts *opts)
 {
-	enum inactive_route route = INACTIVE_BY_STOCK;
-	int code = snapshot_merge(opts);
-	bool is_live;
-
-	if (code != SNAPSHOT_PASS)
-		return code;
-	is_live = find_live(opts, &c->lv);
-	code = *c->lv.lv && keeps_data(opts) ? forward_run("lvconvert", &c->lv, opts) :
-					       NOT_FORWARDED;
-	if (code != NOT_FORWARDED)
-		return code;
-	if (changes_store(c, opts))
+	c->was_inactive = route == ROUTE_JOIN || route == ROUTE_INACTIVE;
+	switch (route) {
+	case ROUTE_HAND_OVER:
+		return hand_over_around(&c->lv, opts, &(struct args){ .word = opts->argv });
+	case ROUTE_OTHER_NODE:
+		return forward_run("lvconvert", &c->lv, opts);
+	case ROUTE_STORE:
 		return store_convert(c, opts);
-	if (is_live || policy_takes_over(&c->lv, opts))
-		return lv_refuses(&c->lv, opts, DO_CONVERT_LIVE) ?
-		       STOCK_FAILED : convert_and_wait(c, opts);
-	if (lv_refuses(&c->lv, opts, DO_CONVERT) || unshared_refuses(&c->lv, opts) ||
-	    (takes_lvs(opts) && inactive_origin_refuses(opts)))
-		return STOCK_FAILED;
-	if (*c->lv.lv)
-		route = inactive_route(&c->lv, opts);
-	if (route == INACTIVE_IN_TWO_STEPS)
-		return inactive_repair(&c->lv, opts);
-	if (route == INACTIVE_BY_STOCK)
-		return vg_lv_is_ours(&c->lv) && may_unmirror(opts) &&
-		       lv_refuses(&c->lv, opts, DO_UNMIRROR_PLAIN) ?
-		       STOCK_FAILED : offline_avoiding_exec(argv, &c->lv, opts);
-	c->was_inactive = true;
-	return route == INACTIVE_BY_CLVMD ? convert_and_wait(c, opts) : STOCK_FAILED;
+	case ROUTE_TAKE_OVER:
+		return take_over(c, opts);
+	case ROUTE_JOIN:
+		return join_try(&c->lv, opts) ? convert_and_wait(c, opts) : NEXT_ROUTE;
+	case ROUTE_LIVE:
+	case ROUTE_INACTIVE:
+		return convert_and_wait(c, opts);
+	case ROUTE_REPAIR_IN_STEPS:
+		return repair_in_steps(&c->lv, opts);
+	case ROUTE_PLAIN:
+		return offline_avoiding_exec(opts->argv, &c->lv, opts);
+	case ROUTE_NONE:
+	case ROUTE_REFUSED:
+		break;
+	}
+	return STOCK_FAILED;
 }
 
 int cmd_lvconvert(struct opts *opts)
 {
-	return dispatch(&(struct convert){ .opts = opts }, opts, opts->argv);
+	enum convert_route route = ROUTE_NONE;
+	struct convert c = { .opts = opts };
+	int code = snapshot_merge(opts);
+
+	if (code != SNAPSHOT_PASS)
+		return code;
+	do {
+		route = convert_route(&c.lv, opts, route);
+		code = route_take(route, &c, opts);
+	} while (code == NEXT_ROUTE);
+	return code;
 }

@@ -446,6 +446,8 @@ int cmd_lvcreate(struct opts *opts)
 
 	if (opts->is_malformed && !*opts->unknown)	/* a value is missing */
 		return stock_exec(opts->argv);
+	if (hand_over_is_needed(opts, &create.lv))
+		return hand_over_around(&create.lv, opts, &(struct args){ .word = opts->argv });
 	/* A syntax error comes before a missing VG. */
 	if (asks_for_mirror(opts) && policy_find(opts, &create.lv) && !*opts->unknown) {
 		stock_messages_print(STOCK_SHOW_ALL);

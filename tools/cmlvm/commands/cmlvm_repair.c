@@ -9,6 +9,8 @@
 #include "lib/lvm/fault_policy.h"
 #include "lib/mirror/redundancy.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
@@ -325,4 +327,35 @@ int repair_run(struct convert *c)
 		code = repair(c, &states);
 	mir_free(states.mir);
 	return code;
+}
+
+/* clvmd cannot activate a mirror without its log, and plain LVM knows no failure domains. */
+int repair_in_steps(const struct vg_lv *lv, const struct opts *opts)
+{
+	const struct vg_model *model = metadata_model(lv->vg, opts);
+	struct args words = ARGS_EMPTY;
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+	char tag[64];
+	int code;
+
+	if (!model || resolve_unknown_pv(model, opts) ||
+	    mir_from_text(model->text, lv->vg, lv->lv, &mir, &ignored))
+		return stock_exec(opts->argv);	/* which refuses it */
+	/* The second step learns from this how many legs there were, even after a crash. */
+	(void)snprintf(tag, sizeof(tag), "--addtag=" REDUNDANCY_TAG "%u", mir->leg_count);
+	mir_free(mir);
+	code = act_stock("lvchange", tag, lv, opts) ?:
+	       act_self(lv->vg, lv->lv, opts, "lvconvert", "--repair", "--force");
+	if (code != STOCK_OK)
+		return code;
+	args_add(&words, "lvconvert");
+	opts_emit_without(opts, "", &words);
+	args_addf(&words, "%s/%s", lv->vg, lv->lv);
+	opts_emit_positional(opts, 1, &words);
+	if (spawn_wait(CMLVM_PATH, &words) != STOCK_OK)
+		(void)fprintf(stderr, "  WARNING: %s/%s is usable, but has lost a leg.\n", lv->vg,
+			      lv->lv);
+	args_free(&words);
+	return STOCK_OK;
 }

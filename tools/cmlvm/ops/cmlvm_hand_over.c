@@ -175,13 +175,14 @@ int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct arg
 	return code;
 }
 
-int hand_over_run(const struct opts *opts)
+bool hand_over_is_needed(const struct opts *opts, struct vg_lv *lv)
 {
-	struct vg_lv lv;
+	struct vg_lv found;
 
-	if (!words_hold("lvconvert lvcreate", opts->argv[0]) || opts->is_malformed ||
-	    !changes_type(opts->argv[0], opts) || !clvmd_is_exclusive(NULL, NULL) ||
-	    !change_find(opts, 0, &lv) || !clvmd_is_exclusive(lv.vg, lv.lv))
-		return -1;
-	return hand_over_around(&lv, opts, &(struct args){ .word = opts->argv });
+	if (opts->is_malformed || !changes_type(opts->argv[0], opts) ||
+	    !clvmd_is_exclusive(NULL, NULL) || !change_find(opts, 0, &found) ||
+	    !clvmd_is_exclusive(found.vg, found.lv))
+		return false;
+	*lv = found;
+	return true;
 }

@@ -21,7 +21,7 @@ void hand_over_restore_log(const struct vg_lv *lv, const struct opts *opts);
 /* Hands the exclusive @lv over, runs the plain command, and takes it back if it is a mirror. */
 int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct args *words);
 
-/* The same if the command converts an exclusive mirror to another type. Otherwise returns -1. */
-int hand_over_run(const struct opts *opts);
+/* Does this lvconvert or lvcreate give another type to an exclusive mirror? That is then @lv. */
+bool hand_over_is_needed(const struct opts *opts, struct vg_lv *lv);
 
 #endif

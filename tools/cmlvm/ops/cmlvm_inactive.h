@@ -10,21 +10,6 @@
 
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
-enum inactive_route {
-	INACTIVE_BY_STOCK,
-	INACTIVE_BY_CLVMD,
-	INACTIVE_IN_TWO_STEPS, /* inactive_repair() */
-	INACTIVE_REFUSED, /* the reason was printed */
-};
-
-enum inactive_route inactive_route(const struct vg_lv *lv, const struct opts *opts);
-
-/*
- * clvmd cannot activate a mirror without its log, and plain LVM knows no failure domains. So LVM
- * removes what is lost, and clvmd replaces it. Returns the exit code.
- */
-int inactive_repair(const struct vg_lv *lv, const struct opts *opts);
-
 /*
  * Does the first argument name an inactive mirror with a stale leg? Stock LVM would activate it
  * with an LV that is stacked on it, such as a snapshot. Prints the refusal.
