@@ -393,7 +393,8 @@ static int mirrors_find(struct selection *selection, struct cm_errmsg *err)
 
 	if (!geteuid() && inventory_read(selection, err))
 		fprintf(stderr, "WARNING: only the mirrors that are active on this node are "
-			"covered, because LVM has failed: %s\n", err->text);
+			"covered, and no PV changes its state, because LVM has failed: %s\n",
+			err->text);
 	for (char **name = call->names; *name && count < REPORT_MIRRORS_MAX; name++)
 		if (!is_remote(selection, *name))
 			names[count++] = *name;
@@ -418,8 +419,12 @@ static int request_run(const struct call *call, enum leg_request request, struct
 		r = selection_check(call, &selection, request, err);
 	if (!r)
 		r = selection_change(&selection, request, err);
-	if (!r && (request != LEG_REQUEST_OFFLINE || !*call->names))
-		pv_state_set(&selection.inventory, request == LEG_REQUEST_OFFLINE);
+	if (!r && request == LEG_REQUEST_OFFLINE && !*call->names)
+		(void)pv_state_set(&selection.inventory, true);
+	if (!r && request != LEG_REQUEST_OFFLINE && !pv_state_set(&selection.inventory, false)) {
+		cm_err_set(err, "the legs are online, but their PVs are still marked as offline");
+		r = -EIO;
+	}
 	/* The administrator is about to switch the array off. */
 	INVENTORY_EACH(store, selection.inventory.stores)
 		if (request == LEG_REQUEST_OFFLINE && store->selected)

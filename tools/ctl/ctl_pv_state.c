@@ -15,10 +15,11 @@ bool pv_state_is_offline(const struct inventory_pv *pv)
 	return mir_tags_have(pv->id.pv_tag, VGTEXT_TAG_OFFLINE);
 }
 
-void pv_state_set(const struct inventory *inventory, bool is_offline)
+bool pv_state_set(const struct inventory *inventory, bool is_offline)
 {
 	struct words command = { 3, { "pvstate", NULL, is_offline ? "offline" : "online" } };
 	struct cm_errmsg err;
+	bool is_done = true;
 
 	INVENTORY_EACH(pv, inventory->pvs) {
 		/* One that LVM does not see gets no extents anyway, and may hang a commit. */
@@ -36,5 +37,7 @@ void pv_state_set(const struct inventory *inventory, bool is_offline)
 		(void)fprintf(stderr, "WARNING: new LVs of %s %s that storage until this command "
 			      "is repeated: %s\n", pv->vg, is_offline ? "may use" : "avoid",
 			      err.text);
+		is_done = false;
 	}
+	return is_done;
 }

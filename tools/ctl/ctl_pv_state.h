@@ -6,7 +6,7 @@
 #include "tools/ctl/ctl_inventory.h"
 
 bool pv_state_is_offline(const struct inventory_pv *pv);
-/* For the selected PVs. A failure is a warning. */
-void pv_state_set(const struct inventory *inventory, bool is_offline);
+/* For the selected PVs. Returns false after a warning. */
+bool pv_state_set(const struct inventory *inventory, bool is_offline);
 
 #endif

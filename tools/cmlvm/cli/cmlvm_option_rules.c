@@ -88,7 +88,7 @@ static const struct option_rule rules[] = {
 	{ "lvconvert", ANY, ALWAYS, OPTION_INTERPRETED, NULL },
 
 	{ "pvmove", "atomic", ALWAYS, OPTION_SATISFIED, "each LV moves in one commit" },
-	{ "pvmove", ANY, ALWAYS, OPTION_INTERPRETED, NULL },
+	{ "pvchange pvmove pvresize", ANY, ALWAYS, OPTION_INTERPRETED, NULL },
 
 	{ "lvcreate", "type activate zero wipesignatures nosync ignoreactivationskip monitor",
 	  ALWAYS, OPTION_INTERPRETED, NULL },
