@@ -137,12 +137,16 @@ bool store_layers_insert(struct dm_config_tree *tree)
 bool store_layer_is_orphan(const struct mir_src *src, const struct dm_config_node *lv)
 {
 	const char *move = strstr(lv->key, MOVE_SUFFIX);
+	char destination[NAME_BYTES + sizeof(MOVE_SUFFIX)];
 
 	if (move)	/* the destination of a store that was removed while it moved */
 		return !mir_src_lv(src, strndupa(lv->key, (size_t)(move - lv->key))) &&
 		       mir_src_lv(src, strndupa(lv->key, (size_t)(strrchr(move, '_') - lv->key)));
+	/* Only the layer shows that the destination is an orphan, so it goes last. */
+	(void)snprintf(destination, sizeof(destination), "%s%s", lv->key,
+		       strrchr(MOVE_SUFFIX, '_'));
 	return !strcmp(strrchr(lv->key, '_') ?: "", STORE_LAYER_SUFFIX) &&
-	       !mir_src_is_in_use(src, lv->key);
+	       !mir_src_is_in_use(src, lv->key) && !mir_src_lv(src, destination);
 }
 
 bool store_layer_is_outgrown(const struct dm_config_node *lv)

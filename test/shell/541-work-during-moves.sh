@@ -10,17 +10,17 @@
 pv=/dev/mapper
 is_moving() { [[ $(get_lv 1 "vg/$1" lv_tags) == *cmirror_move* ]]; }
 
-# A linear LV has no copy to pause before its move, so the destination is slow until then.
+# A linear LV has no copy to pause before its move, so its destination is slow instead.
 move_begin() {
-	array_slow c
-	on 1 "pvmove -b -n $1 $pv/b $pv/c && cmirrorctl resync pause vg/$1"
-	array_fast c
+	if [ "$mirrors" = 0 ]; then array_slow c; else on 1 cmirrorctl resync pause "vg/$1"; fi
+	on 1 pvmove -b -n "$1" $pv/b $pv/c
 	is_moving "$1"
 }
 
 move_end() {
 	is_moving "$1"
-	on 1 "cmirrorctl resync resume vg/$1 && pvmove -i1"
+	if [ "$mirrors" = 0 ]; then array_fast c; else on 1 cmirrorctl resync resume "vg/$1"; fi
+	on 1 pvmove -i1
 	fails is_moving "$1"
 }
 
@@ -29,12 +29,15 @@ for mirrors in 1 0; do
 	echo "== an origin with -m$mirrors"
 	pvs=$pv/b
 	[ $mirrors = 0 ] || pvs="$pv/a $pvs"
-	on 1 lvcreate -y -m$mirrors -L12M -n data vg "$pvs"
+	on 1 "lvcreate -y -m$mirrors -L12M -n data vg $pvs"
 	on_all lvchange -asy vg/data
+	[ $mirrors = 0 ] || wait_sync vg/data
 	fill 1 data old
 	move_begin data
-	on 2 lvcreate -s -m$mirrors -L4M -n snap vg/data "$pvs"
+	on 2 "lvcreate -s -m$mirrors -L4M -n snap vg/data $pvs"
 	on 1 "lvextend -L8M vg/snap $pvs && lvresize -L16M vg/data $pvs"
+	# The other leg would join the moving one on c.
+	[ $mirrors = 0 ] || check_refusal 1 'would share' lvextend -l+1 vg/data $pv/b $pv/c
 	fill 2 data new
 	on 2 'dd if=/dev/vg/data of=/dev/vg/data bs=4M count=1 seek=3 iflag=direct oflag=direct'
 	check_refusal 1 'being moved' lvrename vg/data other
@@ -45,7 +48,7 @@ for mirrors in 1 0; do
 
 	echo '== its store'
 	move_begin snap
-	on 2 lvextend -L12M vg/snap "$pvs"
+	on 2 "lvextend -L12M vg/snap $pvs"
 	[ "$(on 1 blockdev --getsz $pv/vg-snap-cow)" = $((12 * 2048)) ]
 	holds 1 snap old
 	is_moving snap
@@ -53,6 +56,7 @@ for mirrors in 1 0; do
 	wait_for 30 'the command' on 1 grep Moved /tmp/said
 	on 2 lvremove -y vg/snap
 	bg_wait follow 60
+	array_fast c
 	on_all 'rm -f /tmp/said; lvs -a; dmsetup ls' | fails has snap
 
 	echo '== a delayed merge'

@@ -244,15 +244,17 @@ static int action_commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
 	return 0;
 }
 
-static void leftover_remove(const struct work *w, const char *suffix)
+static bool leftover_remove(const struct work *w, const char *suffix)
 {
 	char words[3 * CVW_NAME_BYTES];
 	struct work_command command = { .words = words, .config = "backup/archive=0" };
 	struct cm_errmsg err;
 
 	(void)snprintf(words, sizeof(words), "lvremove\t%s/%s%s", w->vg, action.name, suffix);
-	if (work_vg_run(&command, &err))
-		work_say("log %s", err.text);	/* the worker "finish" tries again */
+	if (!work_vg_run(&command, &err))
+		return true;
+	work_say("log %s", err.text);	/* the worker "finish" tries again */
+	return false;
 }
 
 /* LVM leaves the hidden mirror and the destination of its move, whose names may be needed again. */
@@ -264,10 +266,8 @@ static int commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
 	bool leaves_move = store && store->move && store->move->destination_lv;
 	int r = action_commit(w, is_synced, err);
 
-	if (!r && leaves_move)
-		leftover_remove(w, MOVE_SUFFIX);
-	if (!r && leaves_layer)
-		leftover_remove(w, STORE_LAYER_SUFFIX);
+	if (!r && leaves_layer && (!leaves_move || leftover_remove(w, MOVE_SUFFIX)))
+		(void)leftover_remove(w, STORE_LAYER_SUFFIX);
 	return r;
 }
 

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "lib/format/disk.h"
+#include "lib/metadata/move.h"
+#include "lib/mirror/mir_legs.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
@@ -76,6 +78,26 @@ int legs_read(const struct vg_lv *lv, const struct opts *opts, struct legs *legs
 		return STOCK_OK;
 	fprintf(stderr, "  Failed to find the legs of %s/%s.\n", lv->vg, lv->lv);
 	return STOCK_FAILED;
+}
+
+void legs_add_destination(const struct vg_lv *lv, const struct opts *opts, struct legs *legs)
+{
+	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+
+	if (model && !mir_from_text(model->text, lv->vg, lv->lv, &mir, &ignored) && mir->move &&
+	    mir->move->destination_lv) {
+		args_free(&legs->leg_pv);
+		for (unsigned int nr = 0; nr < legs->leg_count; nr++) {
+			vg_model_areas(model, legs->leg_lv.word[nr], area_add, &legs->leg_pv);
+			if (mir_sub_uses_pv(&mir->leg[nr], mir->move->source_pv))
+				vg_model_areas(model, mir->move->destination_lv, area_add,
+					       &legs->leg_pv);
+			legs->pv_end[nr] = legs->leg_pv.count;
+		}
+	}
+	mir_free(mir);
 }
 
 void legs_free(struct legs *legs)

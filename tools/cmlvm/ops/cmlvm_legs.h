@@ -34,6 +34,8 @@ struct legs {
 
 /* A linear LV has one leg: itself. STOCK_OK, or an exit code after a message; free in any case. */
 int legs_read(const struct vg_lv *lv, const struct opts *opts, struct legs *legs);
+/* A leg that is being moved then also counts as being on the move's new PVs. */
+void legs_add_destination(const struct vg_lv *lv, const struct opts *opts, struct legs *legs);
 void legs_free(struct legs *legs);
 
 /* How many legs lie on the PVs that the arguments name; all, when these name none. */

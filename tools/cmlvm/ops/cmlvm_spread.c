@@ -191,8 +191,10 @@ static bool extension_confine(const struct vg_lv *lv, const struct legs *legs, s
 {
 	if (has_policy(legs, opts, "anywhere") || has_policy(legs, opts, "contiguous"))
 		return true;
+	if ((!domains_arrays() || lv->is_moving) && !policy_choose(lv->vg, legs, opts))
+		return false;
 	if (!domains_arrays())
-		return policy_choose(lv->vg, legs, opts);
+		return true;
 	domains_count_arrays(true);
 	if (!opts_has(opts, "test") && !arrays_cling(lv, legs, opts))
 		domains_warn_shared(lv->vg, lv->lv);
@@ -207,14 +209,17 @@ char **spread_extension(char **argv, struct opts *opts, const struct vg_lv *lv)
 	struct legs legs;
 	bool is_allowed;
 
-	if (!lv->is_mirror || lv->lock != VG_LOCK_DLM || !strcmp(argv[0], "lvreduce"))
+	if (!lv->is_mirror || lv->is_moving_plain || lv->lock != VG_LOCK_DLM ||
+	    !strcmp(argv[0], "lvreduce"))
 		return argv;
 	domains = domains_load(lv->vg, opts);
-	if (!domains || (!domains->count && !domains_arrays()))
+	if (!domains || (!domains->count && !domains_arrays() && !lv->is_moving))
 		return domains ? argv : NULL;
 	if (domains->count)
 		cling_tags_set(opts, domains);
 	is_allowed = legs_read(lv, opts, &legs) == STOCK_OK;
+	if (is_allowed && lv->is_moving)
+		legs_add_destination(lv, opts, &legs);
 	if (is_allowed && !extension_confine(lv, &legs, opts)) {
 		(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure "
 			      "domain. Add a PV to the domain that is full; " DOMAINS_OVERRIDE
