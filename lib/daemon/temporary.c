@@ -41,6 +41,20 @@ int temporary_activate(const char *vg, const char *lv, const char *dm_uuid, stru
 	return request_send("activate", vg, lv, dm_uuid, err);
 }
 
+int temporary_activate_leased(const char *vg, const char *lv, const char *dm_uuid, int *lease,
+			      struct cm_errmsg *err)
+{
+	int r;
+
+	*lease = temporary_lease(dm_uuid);
+	r = temporary_activate(vg, lv, dm_uuid, err);
+	if (r || !temporary_mark_get(dm_uuid)) {	/* other nodes would wait for its end */
+		(void)close(*lease);
+		*lease = -1;
+	}
+	return r;
+}
+
 int temporary_activate_for_change(const char *vg, const char *lv, struct cm_errmsg *err)
 {
 	return request_send("activate access=rw activation_mode=degraded", vg, lv, "", err);

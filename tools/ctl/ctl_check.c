@@ -371,8 +371,7 @@ static int named_repair(const struct call *call, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	lease = temporary_lease(mir->top_dm_uuid);
-	r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, err);
+	r = temporary_activate_leased(mir->vg_name, mir->top_name, mir->top_dm_uuid, &lease, err);
 	if (!r)
 		r = active_check(call, mir->leg->lv_name, err);
 	(void)close(lease);

@@ -77,8 +77,9 @@ static int inactive_change(struct inventory_mirror *mirror, enum leg_request req
 			   struct cm_errmsg *err)
 {
 	const struct mir *mir = mirror->mir;
-	int lease = temporary_lease(mir->top_dm_uuid);
-	int r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, err);
+	int lease;
+	int r = temporary_activate_leased(mir->vg_name, mir->top_name, mir->top_dm_uuid, &lease,
+					  err);
 	struct cm_errmsg ignored;
 
 	/* Plain LVM runs it, here or under another node's lock. */

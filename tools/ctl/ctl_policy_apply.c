@@ -117,9 +117,10 @@ void policy_check_copies(struct inventory *inventory)
 static void synchronize(const struct inventory_mirror *mirror)
 {
 	const struct mir *mir = mirror->mir;
-	int lease = temporary_lease(mir->top_dm_uuid);
+	int lease;
 	struct cm_errmsg err;
-	int r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, &err);
+	int r = temporary_activate_leased(mir->vg_name, mir->top_name, mir->top_dm_uuid, &lease,
+					  &err);
 
 	if (r && r != -EAGAIN)	/* lvconvert reaches a node that has it exclusively */
 		(void)fprintf(stderr, "cmirrorctl: %s: %s\n", mirror->name, err.text);

@@ -456,9 +456,10 @@ static bool mirror_step(struct replacement *job, const struct step *step,
 			const struct inventory_mirror *mirror)
 {
 	const struct mir *mir = mirror->mir;
-	int lease = temporary_lease(mir->top_dm_uuid);
+	int lease;
 	struct cm_errmsg err;
-	int r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, &err);
+	int r = temporary_activate_leased(mir->vg_name, mir->top_name, mir->top_dm_uuid, &lease,
+					  &err);
 	bool is_done = step->run(job, mirror);
 
 	(void)close(lease);

@@ -36,7 +36,7 @@ static int lv_use(struct work *w, struct cm_errmsg *err)
 		return r;
 	has_record = !record_read(w->words, &record) && record.phase != RECORD_DOWN;
 	is_exclusive = has_record && record.is_exclusive;
-	/* Commands also lease what they find active. */
+	/* A command leases an LV that it had to activate permanently. */
 	if ((has_record && temporary_mark_get(w->words)) ||
 	    (info.exists && !is_exclusive && temporary_is_leased(w->words)))
 		use = "temporary";

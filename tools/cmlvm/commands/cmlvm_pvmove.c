@@ -259,6 +259,8 @@ static int jobs_run(struct pvmove *move, const struct vg_lvs *lvs)
 	if (code != STOCK_OK)
 		return code;
 	if (!move->job_count && !move->plain_lvs.count && !move->remote.count) {
+		if (forward_is_received())	/* it has been moved or removed while it waited */
+			return STOCK_OK;
 		(void)fprintf(stderr, "  No data to move for %s.\n", move->vg);
 		return STOCK_FAILED;
 	}
@@ -280,7 +282,7 @@ static int dispatch(struct pvmove *move, const struct vg_lvs *lvs)
 	if (code != STOCK_OK)
 		return code;
 	if (!move->job_count && !move->remote.count && !needs_cluster(move, lvs))
-		return BY_PLAIN_LVM;
+		return forward_is_received() ? STOCK_OK : BY_PLAIN_LVM;
 	code = precheck_command("pvmove", move->opts);
 	if (code != STOCK_OK)
 		return code;

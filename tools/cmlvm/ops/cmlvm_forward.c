@@ -7,6 +7,7 @@
 
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
@@ -18,14 +19,14 @@
 
 static bool is_forwarded;
 
-/* The other node's lvm.conf would not know that this one is to change nothing. */
+/* The other node would not know our test mode, and a filter could mean other disks there. */
 static bool is_allowed(const struct opts *given)
 {
 	struct opts opts;
 	bool allows;
 
 	opts_without(given, "test", &opts);
-	allows = join_is_allowed(&opts);
+	allows = join_is_allowed(&opts) && !settings_is_overridden("devices");
 	free(opts.given);
 	return allows;
 }
