@@ -18,6 +18,26 @@ layout() {
 is_new() { ! grep -qF "$(report pvs "$2" "$1" | xargs)" /tmp/layout; }
 devices() { dmsetup info -c --noheadings -o lv_name,lv_layer,attr -S "vg_name=~$v\$" | sort; }
 
+# Lines of a PV, an LV, and a number of extents that it has there.
+extents() { report pvs pv_name,lv_name,pvseg_size -S "vg_name=$v" | tr -d '[]' | awk 'NF == 3'; }
+
+# No PV has two legs, or log copies, of one mirror. An offline PV has gained only legs.
+is_well_placed() {
+	extents | awk '$2 ~ /_mimage_[0-9]+$/ && !seen[$1, $2]++ {
+		mirror = $2; sub(/_mimage_[0-9]+$/, "", mirror)
+		if (legs[$1, mirror]++) { print "two legs of", mirror, "on", $1; exit 1 }
+	}' || return
+	[ "$state" != offline ] || extents | awk -v pv="$a" -v before="$(< /tmp/used)" '
+		$1 == pv { used += $3; if ($2 !~ /_mimage_/) other = $2 }
+		END { if (used > before && other) { print other, "is on", pv; exit 1 } }'
+}
+
+leave_one_extent() {
+	local free
+	free=$(report vgs vg_free_count "$v")
+	lvcreate -an -Zn -l$((free - 1)) -n rest "$v"
+}
+
 fill() { yes "$1" | dd of="/dev/$v/m" bs=1M count=2 iflag=fullblock oflag=direct status=none; }
 
 # Chunks that are not adjacent are merged one by one.
@@ -56,6 +76,7 @@ holds() {
 # A command that waits for the merge gets a fast array.
 run() {
 	local pid status=0
+	[ "$state" != offline ] || report pvs pv_pe_alloc_count "$a" > /tmp/used
 	timeout $((300 * RIG_SLOW)) "$lvm" "$@" > /tmp/said 2>&1 < /dev/null &
 	pid=$!
 	while [ "$slow" ] && ! timeout 2 tail -s0.1 --pid=$pid -f /dev/null; do

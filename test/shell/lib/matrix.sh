@@ -2,10 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The command matrix: each row of test/shell/matrix, typed on node 1, for each place and state of a
 # mirror. It has its effect with the data intact, or is refused with nothing changed.
+# What it allocates keeps the legs apart, and stays off an offline array.
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 places='shared exclusive elsewhere inactive'
-states='healthy stale away snapshot merging down'	# node 3 stays down, so that comes last
+# Node 3 stays down, so that comes last.
+states='healthy stale away offline moving full snapshot merging down'
 arrays=(a b c d e)
 fates=() commands=() effects=() undos=() befores=()
 declare -A of_plain=()
@@ -15,7 +17,10 @@ changes_no_vg() { :; }
 row() { fates+=("$1") commands+=("$2") effects+=("$3") undos+=("${4-}") befores+=("${before-}"); }
 . "$RIG_SRC/test/shell/matrix"
 
-in_node() { on "$1" "v=$v lvm=$lvm slow='$slow'; . /src/test/shell/lib/matrix-node.sh; ${*:2}"; }
+in_node() {
+	on "$1" "v=$v lvm=$lvm slow='$slow' state=$state
+		. /src/test/shell/lib/matrix-node.sh; ${*:2}"
+}
 
 # ---- a mirror in $place and $state; its data is $word ----
 
@@ -23,6 +28,9 @@ state_enter() {
 	case $state in
 	stale) on "$owner" cmirrorctl leg offline /dev/mapper/a "$v/m" ;;
 	away) array_fail a ;;
+	offline) on "$owner" cmirrorctl leg offline /dev/mapper/a ;;
+	moving) in_node "$owner" 'cmirrorctl resync pause $v/m && pvmove -b -n m $a $c' ;;
+	full) in_node "$owner" leave_one_extent ;;
 	snapshot | merging) in_node "$owner" 'lvcreate -s -L4m -n s $v/m $c' ;;
 	esac
 	word=new
@@ -38,7 +46,7 @@ state_enter() {
 	else
 		in_node "$owner" fill new
 	fi
-	[[ $state != @(stale|away) ]] ||
+	[[ $state != @(stale|away|offline) ]] ||
 		wait_for 60 'the stale mark' in_node 1 'is m lv_tags "*cmirror_stale*"'
 }
 
@@ -59,6 +67,7 @@ mirror_set_up() {
 mirror_tear_down() {
 	[ "$v" ] || return 0
 	[ "$state" != merging ] || array_restore c
+	[ "$state" != moving ] || in_node "$owner" 'pvmove --abort' || :
 	[[ $place != @(shared|elsewhere) ]] ||
 		in_node 2 'vgchange -aln $v && vgchange --lock-stop $v' || :
 	in_node 1 'for vg in $(report vgs vg_name); do
@@ -83,7 +92,8 @@ snapshot_take() {
 data_check() {
 	local sync=''
 	if [[ $1 && ${fates[$1]}${commands[$1]} =~ ^spent|^back|\$v[/\ ][ms]|vgc[fh].*-[fu] ]]; then
-		[[ $state${commands[$1]} =~ ^(stale|away|merging)|pv(create|remove) ]] || sync=1
+		[[ $state = @(stale|away|offline|moving|merging) ||
+		   ${commands[$1]} = *pv@(create|remove)* ]] || sync=1
 	elif [[ $place = inactive && $state != merging ]]; then
 		in_node 1 reads "$word" '$b' 1
 		return
@@ -110,6 +120,7 @@ success_check() {
 	verdict='done'
 	[ "${fates[$1]}" != back ] || word=old
 	[ "$lvm" != lvm ] || in_node 1 "${effects[$1]}" || verdict='FAILED: no effect'
+	[ "$lvm" != lvm ] || in_node 1 is_well_placed || verdict='FAILED: wrong placement'
 	plain_compare "$1" 0
 	[ ! "${undos[$1]}" ] || in_node 1 run "${undos[$1]}" || is_spent=1
 	[[ ${fates[$1]} = gone || $lvm != lvm ]] || data_check "$1" || verdict='FAILED: wrong data'
@@ -117,12 +128,27 @@ success_check() {
 	seen=''
 }
 
+# A command that follows the paused move gets to its end.
+move_resume_later() {
+	local is_following=(on 1 grep -qE '(Moved|Converted): ' /tmp/said)
+	on 1 ': > /tmp/said'
+	rm -f "$RIG_DIR/ended"
+	until [ -e "$RIG_DIR/ended" ]; do
+		if "${is_following[@]}"; then on "$owner" cmirrorctl resync resume "$v/m" || :; fi
+		sleep 1
+	done &
+	resumer=$!
+}
+move_resume_cancel() { : > "$RIG_DIR/ended" && wait "$resumer"; }
+
 cell_run() {
 	local status=0
 	[ ! "${befores[$1]}" ] || in_node 1 "\$lvm ${befores[$1]}" || die "${befores[$1]} failed"
 	[[ ${befores[$1]} != vgcreate* ]] || is_spent=1
 	[ "${seen-}" ] || seen=$(snapshot_take)
+	[[ $state != moving || ${commands[$1]} != *' -i1 '* ]] || move_resume_later
 	in_node 1 run "${commands[$1]}" || status=$?
+	[[ $state != moving || ${commands[$1]} != *' -i1 '* ]] || move_resume_cancel
 	[ $status != 0 ] || { success_check "$1"; return; }
 	verdict=refused
 	plain_compare "$1" $status
@@ -151,6 +177,7 @@ cells_run() {
 		[[ $verdict != FAILED* ]] || { is_spent=1; sed 's/^/    /' "$log"; }
 		[ "$verdict" != refused ] || sed -n '/WARNING/d; s/^/  /p; q' "$log"
 		[ "$state" != merging ] || in_node 1 is s origin m || is_spent=1
+		[ "$state" != moving ] || in_node 1 'is m lv_tags "*cmirror_move*"' || is_spent=1
 		[ ! "$is_spent" ] || mirror_tear_down > "$RIG_DIR/log/tear-down" 2>&1
 	done
 	mirror_tear_down > "$RIG_DIR/log/tear-down" 2>&1
@@ -174,6 +201,7 @@ matrix_run() {
 		[ "$state" != down ] || crash_fenced 3
 		for place in ${CM_PLACES:-$places}; do
 			[ "$place $state" != 'shared merging' ] || continue	# impossible
+			[ "$place $state" != 'inactive moving' ] || continue	# clvmd ends that
 			rows=()
 			for nr in "${!commands[@]}"; do
 				[[ ${commands[nr]} =~ ${CM_ROWS:-.} ]] || continue
