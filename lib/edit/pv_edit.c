@@ -23,6 +23,20 @@ static int size_set(struct vg_edit *v, struct dm_config_node *pv, uint64_t size_
 	return 0;
 }
 
+/* In place, because shadow_text.h expects each PV's status after its id. */
+static int allocatable_set(struct vg_edit *v, struct dm_config_node *pv, bool is_allocatable)
+{
+	struct dm_config_node *status = mir_edit_child(pv, "status", true);
+	struct dm_config_node *new = mir_edit_parse(&v->e, is_allocatable ?
+						    "status=[\"ALLOCATABLE\"]" : "status=[]");
+
+	if (!status || !new)
+		return -ENOMEM;
+	status->v = new->v;
+	dm_config_value_set_format_flags(status->v, DM_CONFIG_VALUE_FMT_COMMON_ARRAY);
+	return 0;
+}
+
 static int pvs_change(struct vg_edit *v, const void *arg)
 {
 	const struct pv_change *change = arg;
@@ -36,8 +50,7 @@ static int pvs_change(struct vg_edit *v, const void *arg)
 			vg_edit_tag(v, pv, "", *tag, true);
 		for (char *const *tag = change->deleted_tags; tag && *tag; tag++)
 			vg_edit_tag(v, pv, "", *tag, false);
-		if (change->allocatable && mir_edit_word_set(&v->e, pv, "status", "ALLOCATABLE",
-							     *change->allocatable == 'y'))
+		if (change->allocatable && allocatable_set(v, pv, *change->allocatable == 'y'))
 			return -ENOMEM;
 		if (change->size_sect && size_set(v, pv, change->size_sect))
 			return -EINVAL;
