@@ -199,10 +199,11 @@ static int mirror_down(struct record *record, uint32_t *cookie, struct cm_errmsg
 			 cookie, err);
 	if (r && runs)
 		(void)!cmq_quiesce(record->log_uuid, false, &ignored);
-	if (!r)
-		r = runs ? act_subs_down(record->dm_uuid, &table.live, cookie, err) :
-			   leftover_remove_lv(record->vg, record->lv, record->dm_uuid,
-					      DEVICE_OPEN_WAIT_MS, err);
+	if (!r && runs)
+		r = act_subs_down(record->dm_uuid, &table.live, cookie, err);
+	if (!r && (!runs || record->move))	/* a move's write filters are in no mirror table */
+		r = leftover_remove_lv(record->vg, record->lv, record->dm_uuid, DEVICE_OPEN_WAIT_MS,
+				       err);
 	(void)close(fd);
 	if (!r)
 		work_forget(record, false);

@@ -165,9 +165,9 @@ void move_job_poll(struct move_job *job, const struct opts *opts, bool rereads)
 	if (done == all)
 		job->check_at_ms = cm_clock_ms() + RETRY_MS;
 	if (!is_active) {
-		(void)fprintf(stderr, "  %s/%s is not active in shared mode on this node.\n",
-			      job->lv.vg, job->lv.lv);
-		job->refusals++;
+		if (job->refusals++)	/* a snapshot stops just before its removal is committed */
+			(void)fprintf(stderr, "  %s/%s is not active in shared mode on this "
+				      "node.\n", job->lv.vg, job->lv.lv);
 	} else if (rereads) {
 		job->fraction = fraction_of(job->mir, done, all);
 	}
