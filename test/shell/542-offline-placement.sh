@@ -57,6 +57,6 @@ policy_is .snapshot_mirrors false
 on 1 cmirrorctl policy vg --snapshot-mirrors yes --apply
 [ "$(on 1 cmirrorctl status --json | jq -r '.mirrors[] | select(.snapshot_store).name')" = vg/snap ]
 holds 1 snap data
-check_refusal 1 'snapshot-mirrors no' lvcreate -L60M vg
+check_refusal 1 'snapshot-mirrors no' lvcreate -L240M vg
 on_all vgchange -an vg
 arrays_remove
