@@ -7,9 +7,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/loop/host.h"
 #include "daemons/clvmd/worker/heal_pause.h"
 #include "daemons/clvmd/worker/work.h"
+#include "lib/daemon/autostart.h"
 #include "lib/daemon/paths.h"
 
 #define STATUS_TIMEOUT_S	20
@@ -96,6 +98,14 @@ out:
 		(void)close(fd);
 }
 
+static void autostart_cancel(void *ctx, const char *vg)
+{
+	(void)ctx;
+	autostart_cancel_mirrors(vg);
+	if (vg_lockspace_instance(vg))
+		autostart_forget(vg);
+}
+
 int leave_all(void)
 {
 	static struct active_list list;
@@ -105,6 +115,7 @@ int leave_all(void)
 	int r;
 
 	heal_pause(HEAL_PAUSE_SHUTDOWN_S);
+	autostart_each(autostart_cancel, NULL);
 	r = ctl_client_call(CLVMD_SOCKET, "status", STATUS_TIMEOUT_S, status_line, &list, &err);
 	if (r) {
 		(void)fprintf(stderr, "clvmd: nothing was deactivated: %s\n",

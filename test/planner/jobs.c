@@ -41,6 +41,12 @@ static bool leg_test(void *run, const struct model_lv *lv, uint32_t nr)
 
 static void search(struct run *run)
 {
+	bool is_found = !node.is_starting;
+
+	for (uint32_t i = 0; i < DISKS; i++)
+		is_found |= dev_is_readable(node.disk[i].dev);
+	if (!is_found)
+		return;
 	for (uint32_t i = 0; i < DISKS; i++) {
 		dev_t dev = dev_is_readable(node.disk[i].dev) ? node.disk[i].dev : 0;
 
@@ -224,6 +230,7 @@ int run_complete(const struct run *run)
 		evidence_note(volume_of(lv->dm_uuid), job->kind, result);
 	} else if (acts) {
 		node.has_marks &= job->kind != JOB_MARKS;
+		node.is_starting &= job->kind != JOB_AUTOSTART;
 		dm_list_iterate_items(lv, &node.model.lvs)
 			legs_act(job, lv);
 	}

@@ -85,11 +85,12 @@ static void tick_observe(void)
 {
 	model->tick_ms = node.now_ms;
 	node.passes_in_tick = 0;
-	if (node.lockspace || node.has_marks || !dm_list_empty(&model->vgs)) {
+	if (node.lockspace || node.has_marks || node.is_starting || !dm_list_empty(&model->vgs)) {
 		struct model_vg *vg = model_vg_get(model, "vg");
 
 		vg->lockspace = node.lockspace;
 		vg->has_marks = node.has_marks;
+		vg->is_starting = node.is_starting;
 	}
 	for (uint32_t i = 0; i < DISKS; i++)
 		map_observe(&node.disk[i]);

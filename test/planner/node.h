@@ -76,7 +76,7 @@ struct node {
 	uint64_t lockspace, stamp;
 	struct lvm_settings lvm;
 	bool is_repair_delay_set, is_quorate, has_marks, has_fork, has_leftovers, has_writers;
-	bool cmirrord_hangs, peer_lacks_legs;
+	bool is_starting, cmirrord_hangs, peer_lacks_legs;
 	struct behavior behavior[JOB_KIND_COUNT];
 	void (*on_start)(struct run *run);
 	bool checks_wakeups;		/* adds passes in which nothing may be due */

@@ -553,6 +553,35 @@ static void shared_vgs(void)
 	OK(!vg_list_is_stuck(&node.model, node.now_ms), "the list outlasts one failure");
 	run_until(370);
 	OK(vg_list_is_stuck(&node.model, node.now_ms), "but not two");
+
+	begin(0);
+	node.lockspace = 0;
+	(void)starts_take(JOB_SHARED_VGS, 10);
+	node.lockspace = 2;
+	STARTS(SHARED_VGS, 12, "11", "at once for a new VG");
+}
+
+static void late_storage(void)
+{
+	begin(0);
+	node.lockspace = 0;
+	monitor_restart();
+	for (uint32_t i = 0; i < DISKS; i++)
+		disk[i].state = DISK_FAILED;
+	node.is_starting = true;
+	STARTS(AUTOSTART, 600, "", "not before LVM finds the VG");
+	jobs[JOB_AUTOSTART].result = -EIO;
+	disk_renumber(&disk[0]);
+	STARTS(AUTOSTART, 700, "604.1 614.2 634.3 674.4", "with a PV, and again after a refusal");
+	disk_renumber(&disk[1]);
+	STARTS(AUTOSTART, 710, "704.1", "at once with another PV");
+	node.is_quorate = false;
+	STARTS(AUTOSTART, 800, "", "not without quorum");
+	node.is_quorate = true;
+	(void)starts_take(JOB_AUTOSTART, 1000);
+	node.model.cluster_changes++;
+	jobs[JOB_AUTOSTART].result = 0;
+	STARTS(AUTOSTART, 2000, "1002", "at once with another node, and never after a success");
 }
 
 static void vgs(void)
@@ -826,6 +855,7 @@ void traces_run(void)
 	maps();
 	inactive_logs();
 	shared_vgs();
+	late_storage();
 	vgs();
 	domains();
 	scrubs();

@@ -13,6 +13,7 @@
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/daemon/alarm.h"
+#include "lib/daemon/autostart.h"
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/temporary.h"
 
@@ -119,6 +120,14 @@ static void marks_note(void *model, const char *name)
 		vg->has_marks = true;
 }
 
+static void autostart_note(void *model, const char *name)
+{
+	struct model_vg *vg = model_vg_get(model, name);
+
+	if (vg)
+		vg->is_starting = true;
+}
+
 static void node_read(struct model *model)
 {
 	struct model_vg *vg;
@@ -126,9 +135,10 @@ static void node_read(struct model *model)
 	struct stat conf;
 
 	dm_list_iterate_items(vg, &model->vgs)
-		vg->lockspace = vg->has_marks = false;
+		vg->lockspace = vg->has_marks = vg->is_starting = false;
 	vg_lockspace_each(lockspace_note, model);
 	marks_each_pending(marks_note, model);
+	autostart_each(autostart_note, model);
 	model->conf_generation = stat(CM_CONF_FILE, &conf) ? 0 :
 				 (uint64_t)(conf.st_mtim.tv_sec ^ conf.st_mtim.tv_nsec);
 	model->witness_generation = metadata_witness_generation();

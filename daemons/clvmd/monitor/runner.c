@@ -66,6 +66,7 @@ static const struct {
 	[JOB_MARKS]	   = { IN_CHILD, job_marks },
 	[JOB_FINISH]	   = { IN_CHILD, job_finish },
 	[JOB_WITNESS]	   = { IN_CHILD, job_witness },
+	[JOB_AUTOSTART]	   = { IN_CHILD, job_autostart },
 	[JOB_MAP_FILTER]   = { IN_CHILD, job_map_filter },
 	[JOB_MAP_QUEUEING] = { IN_MONITOR, job_map_queueing },
 	[JOB_ERRORS]	   = { IN_CHILD, job_errors },

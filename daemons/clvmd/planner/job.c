@@ -35,6 +35,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_MARKS]	   = { "marks",          2,  10,  360, 10, 30 },
 	[JOB_FINISH]	   = { "finish",         1,  30, 3600, 10, 300 },
 	[JOB_WITNESS]	   = { "witness",        1,   5,  300,  5, 60 },
+	[JOB_AUTOSTART]	   = { "autostart",      2,  30, 3600, 10, 300 },
 	[JOB_MAP_FILTER]   = { "map-filter",     4,   2,  120, 10, 10 },
 	[JOB_MAP_QUEUEING] = { "map-queueing", 256,   1,   60,  1,  1 },
 	[JOB_ERRORS]	   = { "errors",         1,  60,  120,  2,  2 },

@@ -45,7 +45,7 @@ struct model_vg *model_vg_get(struct model *model, const char *name)
 	*vg = (struct model_vg){
 		.search = JOB_OF(vg, JOB_SEARCH), .metadata = JOB_OF(vg, JOB_METADATA),
 		.marks = JOB_OF(vg, JOB_MARKS), .witness = JOB_OF(vg, JOB_WITNESS),
-		.finish = JOB_OF(vg, JOB_FINISH),
+		.finish = JOB_OF(vg, JOB_FINISH), .autostart = JOB_OF(vg, JOB_AUTOSTART),
 	};
 	(void)snprintf(vg->name, sizeof(vg->name), "%s", name);
 	dm_list_init(&vg->pvs);
@@ -209,7 +209,7 @@ static bool has_job(const struct model *model, const void *object)
 
 static bool vg_is_watched(const struct model_vg *vg)
 {
-	return vg->lockspace || vg->has_marks || vg->sum.is_used;
+	return vg->lockspace || vg->has_marks || vg->is_starting || vg->sum.is_used;
 }
 
 static void lvs_collect(struct model *model, bool takes_all)

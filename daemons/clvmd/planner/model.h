@@ -24,6 +24,7 @@ struct model_vg {
 	char name[CVW_NAME_BYTES];
 	uint64_t lockspace;		/* its instance; 0 = not started */
 	bool has_marks;			/* or may have (marks.h) */
+	bool is_starting;		/* lib/daemon/autostart.h */
 	/* From LVM */
 	char uuid[MODEL_UUID_BYTES];	/* "" = not found yet */
 	uint64_t pvs_hash;
@@ -42,7 +43,7 @@ struct model_vg {
 	uint64_t stamps, stamps_ms;	/* a hash of the PVs' metadata, and when it changed */
 	uint64_t commit_ms;		/* when a probe last found another text on its PV */
 	uint64_t last_stop, last_unsynced_stop;	/* values of model->stops */
-	struct job search, metadata, marks, finish, witness;
+	struct job search, metadata, marks, finish, witness, autostart;
 	bool has_leftovers;	/* of commands, for the finish job */
 	uint64_t cache_gains;	/* how often a PV has gained a write cache below running tables */
 };

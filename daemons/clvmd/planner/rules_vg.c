@@ -25,6 +25,7 @@
 #define COMMITS_QUIET_MS	6000U	/* longer than between two probes */
 #define YIELD_MAX_MS		20000U
 #define METADATA_HUNG_MS	10000U
+#define AUTOSTART_DELAY_MS	2000U	/* the LUNs of an array appear one by one */
 #define LIST_HUNG_MS		60000U
 #define LIST_PAUSES		50U
 #define HUNG_PER_LV_MS		100U
@@ -191,6 +192,19 @@ static void finish_plan(struct plan *plan, struct model_vg *vg, const struct pv_
 		vg->finish.input = vg->finish.changed_ms = 0;
 }
 
+/* What a refusal may have waited for: another PV, or another node. */
+static void autostart_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
+{
+	uint64_t input = hash_add(hash_add(vg->lockspace, pvs->absent),
+				  plan->model->cluster_changes);
+
+	if (!vg->is_starting)
+		vg->autostart.input = vg->autostart.changed_ms = vg->autostart.failures = 0;
+	else if (plan->model->is_quorate)
+		(void)job_follow(&plan->schedule, &vg->autostart, input,
+				 (struct cadence){ AUTOSTART_DELAY_MS, 0, RECHECK_MS });
+}
+
 void rule_vg(struct plan *plan, struct model_vg *vg)
 {
 	struct pv_survey pvs = pvs_survey(vg);
@@ -206,6 +220,7 @@ void rule_vg(struct plan *plan, struct model_vg *vg)
 		return;
 	metadata_plan(plan, vg, &pvs);
 	finish_plan(plan, vg, &pvs);
+	autostart_plan(plan, vg, &pvs);
 	(void)job_follow(&plan->schedule, &vg->witness, plan->model->witness_generation,
 			 (struct cadence){ 0, TABLES_GAP_MS, BACKSTOP_MS });
 }
@@ -220,8 +235,11 @@ void rule_shared_vgs(struct plan *plan)
 
 	if (plan->model->is_local_provider)
 		return;
-	dm_list_iterate_items(vg, &plan->model->vgs)
+	dm_list_iterate_items(vg, &plan->model->vgs) {
 		input += hash_add(vg->lockspace, vg->pvs_hash);
+		if (vg->lockspace && !vg->search.ended_ms)	/* the next boot must know it */
+			cadence.delay_ms = 0;
+	}
 	if (job->result == JOB_DEFERRED)
 		cadence.period_ms = MIN(MAX(RECHECK_MS, LIST_PAUSES * job->took_ms), BACKSTOP_MS);
 	(void)job_follow(&plan->schedule, job, input, cadence);

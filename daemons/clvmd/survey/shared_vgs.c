@@ -13,6 +13,7 @@
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/activate/first_scan.h"
+#include "lib/daemon/autostart.h"
 #include "lib/daemon/file_lock.h"
 
 #define LIST_PATH	INVENTORY_DIR "/shared"
@@ -109,10 +110,11 @@ static void scan_take(json_t *vgs, const json_t *scan, uint64_t time_ms)
 	DOC_EACH_MEMBER(vg, vgs) {
 		if (!doc_get(vg, "name") || doc_get(doc_get(scan, "shared"), DOC_KEY(vg)))
 			continue;
-		if (shared_vg_has_ended(scan, DOC_KEY(vg), vg))
-			vg_end(vg, time_ms);
-		else
-			doc_set(vg, "missing", json_true());
+		doc_set(vg, "missing", json_true());
+		if (!shared_vg_has_ended(scan, DOC_KEY(vg), vg))
+			continue;
+		autostart_forget(doc_text(vg, "name"));
+		vg_end(vg, time_ms);
 	}
 	oldest_ended_remove(vgs);
 }
@@ -154,6 +156,7 @@ static int vg_forget(struct work *w, struct cm_errmsg *err)
 		if (!is_removed && !doc_flag(vg, "missing"))
 			continue;
 		count++;
+		autostart_forget(w->words);
 		first_scan_remember(DOC_KEY(vg), w->words, 0, NULL);
 		if (is_removed)
 			vg_end(vg, wall_ms());
@@ -167,7 +170,21 @@ static int vg_forget(struct work *w, struct cm_errmsg *err)
 
 const struct work_ops work_vg_forget_ops = { .verb = "vg-forget", .prepare = vg_forget };
 
-/* ---- the report ---- */
+/* ---- the readers ---- */
+
+static int known_vgs_say(struct work *w, struct cm_errmsg *err)
+{
+	json_auto_t *list = list_load();
+
+	(void)w;
+	(void)err;
+	DOC_EACH_MEMBER(vg, doc_get(list, "vgs"))
+		if (doc_get(vg, "name"))
+			work_say("vg %s", doc_text(vg, "name"));
+	return 0;
+}
+
+const struct work_ops work_known_vgs_ops = { .verb = "known-vgs", .prepare = known_vgs_say };
 
 void survey_shared_vgs(json_t *doc, const json_t *probes)
 {

@@ -15,6 +15,7 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/former_mirror.h"
 #include "lib/activate/leftover.h"
+#include "lib/daemon/autostart.h"
 #include "lib/daemon/temporary.h"
 #include "lib/lvm/lvm_cmd.h"
 
@@ -148,6 +149,8 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 		       (!record_read(w->dm_uuid, &down.record) && *down.record.origin);
 	if (down.is_kept)
 		return r;
+	if (!w->own || (*w->own && !ends_temporary(w)))	/* neither a rollback nor healing */
+		autostart_exclude(w->vg, w->dm_uuid);
 	/* Before the lock file, without which no table can be reloaded for a failed leg. */
 	if (!r && !w->is_alone && !record_read(w->dm_uuid, &down.record) &&
 	    down.record.phase == RECORD_ACTIVE)

@@ -26,6 +26,7 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/leftover.h"
+#include "lib/daemon/autostart.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/temporary.h"
 #include "lib/locking/lvmlockd.h"
@@ -482,6 +483,7 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 	if (up.is_skipped)
 		return 0;
 	if (up.was_active) {
+		autostart_exclude(w->vg, w->dm_uuid);
 		(void)snprintf(w->note, sizeof(w->note), "was active");
 		return 0;
 	}
@@ -501,6 +503,8 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 			   w->vg, w->lv, UDEV_WAIT_S);
 		r = -EIO;
 	}
+	if (!r && !is_temporary(w))
+		autostart_exclude(w->vg, w->dm_uuid);
 	if (r && take_down(&undo_err))
 		work_say("log undo: %s", undo_err.text);
 	return r;

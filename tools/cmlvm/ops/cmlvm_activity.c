@@ -8,6 +8,7 @@
 #include <libdevmapper.h>
 
 #include "base/capacity.h"
+#include "lib/daemon/autostart.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
@@ -179,7 +180,8 @@ bool activity_is_off(const struct vg_lv *lv)
 {
 	const struct known_mirror *m;
 
-	if (lv->is_active_here || lv->has_snapshots || !*lv->dm_uuid || !cluster_read())
+	if (lv->is_active_here || lv->has_snapshots || !*lv->dm_uuid ||
+	    autostart_is_pending(lv->vg) || !cluster_read())
 		return false;
 	m = mirror_find(lv->dm_uuid, false);
 	return cluster.is_settled && (!m || !m->clvmd_count) && !has_leftover_devices(lv);

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/daemon/autostart.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "lib/daemon/file_lock.h"
+#include "lib/daemon/paths.h"
+
+#define AUTOSTART_DIR	CM_RUN_DIR "/autostart"
+#define ATTEMPT_WAIT_MS	30000U
+
+struct path {
+	char text[sizeof(AUTOSTART_DIR) + NAME_MAX + 1];
+};
+
+static struct path path_of(const char *vg)
+{
+	struct path path;
+
+	(void)snprintf(path.text, sizeof(path.text), AUTOSTART_DIR "/%s", vg);
+	return path;
+}
+
+bool autostart_is_pending(const char *vg)
+{
+	return !access(path_of(vg).text, F_OK);
+}
+
+void autostart_each(void (*fn)(void *ctx, const char *vg), void *ctx)
+{
+	DIR *dir = opendir(AUTOSTART_DIR);
+
+	if (!dir)
+		return;
+	for (const struct dirent *entry; (entry = readdir(dir));)
+		if (entry->d_type != DT_DIR)
+			fn(ctx, entry->d_name);
+	(void)closedir(dir);
+}
+
+void autostart_exclude(const char *vg, const char *dm_uuid)
+{
+	int fd = open(path_of(vg).text, O_WRONLY | O_APPEND | O_CLOEXEC);
+	char line[128], *text;
+
+	if (fd < 0)
+		return;
+	text = file_text(path_of(vg).text);
+	(void)snprintf(line, sizeof(line), "exclude %s\n", dm_uuid);
+	if (text && !strstr(text, line))
+		(void)!write(fd, line, strlen(line));
+	free(text);
+	(void)close(fd);
+}
+
+void autostart_cancel_mirrors(const char *vg)
+{
+	int fd = file_lock_wait(path_of(vg).text, O_RDONLY, ATTEMPT_WAIT_MS);
+
+	(void)!truncate(path_of(vg).text, 0);
+	if (fd >= 0)
+		(void)close(fd);
+}
+
+void autostart_forget(const char *vg)
+{
+	(void)unlink(path_of(vg).text);
+}

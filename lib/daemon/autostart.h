@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * autostart.h - the VGs whose start at boot is incomplete, as when their arrays come up late.
+ *
+ * Each has a file, which scripts/units/autostart.in creates, describes and finally removes. That
+ * script holds a lock on the file while it works.
+ */
+#ifndef CM_DAEMON_AUTOSTART_H
+#define CM_DAEMON_AUTOSTART_H
+
+#include <stdbool.h>
+
+bool autostart_is_pending(const char *vg);
+void autostart_each(void (*fn)(void *ctx, const char *vg), void *ctx);
+
+/* The LV has been activated or deactivated, so the boot must leave it alone from now on. */
+void autostart_exclude(const char *vg, const char *dm_uuid);
+/* No further mirror of @vg is activated. Waits up to 30 s for an attempt that has begun. */
+void autostart_cancel_mirrors(const char *vg);
+/* Nor is its lockspace started. */
+void autostart_forget(const char *vg);
+
+#endif

@@ -1,0 +1,72 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# After a power cut, the name server and the arrays come up one by one, long after the nodes.
+# Lockspaces, mirrors and mounts start by themselves, except those that were stopped or are taken.
+# long
+# subjects: activation arrays systemd
+# rig: pair-arrays --systemd --mem 640M --script-time 900
+. "$RIG_SRC/test/shell/lib/arrays.sh"
+. "$RIG_SRC/test/shell/lib/packages.sh"
+
+has_lockspace() { on "$1" test -d "/sys/kernel/dlm/lvm_$2"; }
+runs() { on "$1" test -e "/dev/vg/$2"; }
+has_said() { journal "$1" | has -F "$2"; }
+is_complete() { on "$1" '[ -z "$(ls /run/cmirror/autostart)" ]'; }
+
+arrays_vg a b
+array_create c
+on 1 vgcreate -qq --shared two /dev/mapper/c
+on_all vgchange -qq --lock-start two
+for lv in data stopped taken manual; do on 1 lvcreate -qq -y -m1 --nosync -L 4M -n $lv vg; done
+on 1 'lvchange -qq --setautoactivation n vg/manual && mkfs.ext4 -q /dev/vg/data'
+for n in 1 2; do wait_for 30 'the list of VGs' on $n grep -q two /var/lib/cmirror/shared-vgs; done
+on 2 "sed -i 's/addr: ${RIG_NET}1\$/addr: first.invalid/' /etc/corosync/corosync.conf"
+on_all "echo 'activation { activation_mode = \"complete\" }' >> /etc/lvm/lvmlocal.conf"
+shut_down 1 2
+
+echo '== the name server is late'
+for n in 1 2; do journal_from[n]=$(wc -l < "$RIG_DIR/log/syslog-$n"); node_boot $n; done
+for n in 1 2; do node_wait $n; done
+wait_for 60 'the wait for the name' has_said 2 'until the name first.invalid can be resolved'
+on 2 "echo '${RIG_NET}1 first.invalid' >> /etc/hosts"
+for n in 1 2; do units_active $n lvmlocks cmirror-active; done
+# The rig empties fstab at each boot.
+on 2 'mkdir /srv/data /srv/not && cat > /etc/fstab << END && systemctl daemon-reload
+/dev/vg/data /srv/data ext4 _netdev,nofail,x-systemd.device-timeout=2
+/dev/vg/data /srv/not ext4 _netdev,noauto
+END'
+fails on 2 systemctl start srv-data.mount
+
+echo '== node 1 gets one array, with which the mirrors are refused'
+array_restore a 1
+wait_for 60 'the lockspace' has_lockspace 1 vg
+wait_for 60 'the refusal' has_said 1 'VG vg has not started completely'
+fails runs 1 data
+on 1 lvchange -qq -an vg/stopped
+
+echo '== and the others'
+for array in b c; do array_restore $array 1; done
+wait_for 90 'the start of node 1' is_complete 1
+runs 1 data
+has_lockspace 1 two
+on 1 vgchange -qq --lock-stop two
+on 1 'lvchange -qq -aln vg/taken && lvm.plain lvchange -qq -aey vg/taken'
+
+echo '== node 2 gets them'
+for array in a b c; do array_restore $array 2; done
+wait_for 90 'the start of node 2' is_complete 2
+wait_for 30 'the mount' on 2 mountpoint -q /srv/data
+fails on 2 mountpoint -q /srv/not
+has_lockspace 2 two
+fails has_lockspace 1 two
+fails runs 2 taken
+for n in 1 2; do
+	for lv in stopped manual; do fails runs $n $lv; done
+done
+on 1 lvchange -qq -an vg/taken
+on_all 'sed -i "/activation_mode = .complete/d" /etc/lvm/lvmlocal.conf'
+wait_for 60 'a healthy cluster' on 1 cmirrorctl health --cluster
+nobody_fenced
+on 2 'umount /srv/data && vgchange -qq --lock-stop two'
+on 1 'vgchange -qq --lock-start two && vgremove -qq two'
+arrays_remove
