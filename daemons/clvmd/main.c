@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <getopt.h>
 #include <linux/capability.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +20,7 @@
 #include "lib/daemon/conf.h"
 #include "lib/daemon/daemonise.h"
 #include "lib/daemon/lg.h"
+#include "lib/daemon/memlock.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/pidfile.h"
 #include "lib/daemon/privs.h"
@@ -221,6 +223,13 @@ static int privileges_drop(struct cm_errmsg *err)
 	return privs_keep(kept, err);
 }
 
+/* The other nodes wait for this thread's answers, however busy the node is. Workers start at 0. */
+static void priority_raise(void)
+{
+	if (!sched_setscheduler(0, SCHED_OTHER | SCHED_RESET_ON_FORK, &(struct sched_param){ 0 }))
+		memlock_priority_raise();
+}
+
 static int daemon_run(struct options *o)
 {
 	struct cm_errmsg err = { .text = "" };
@@ -251,6 +260,7 @@ static int daemon_run(struct options *o)
 	daemonise_ready("ready");
 	lg_info("clvmd %s: node %u (%s), provider %s", CM_VERSION, clu_nodeid(host.clu),
 		clu_node_name(host.clu, clu_nodeid(host.clu)), host.provider);
+	priority_raise();
 	r = loop_run(host.loop);
 	/* As long as its lockspace is there dlm_controld cannot be stopped. */
 	if (lock_is_any(&host))

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/report/eviction.h"
 
+#include <sys/param.h>
+
 /* Between the two lie the nodes that have not probed a PV. */
 struct reach {
 	uint64_t surely, maybe;
@@ -99,13 +101,23 @@ struct eviction_verdict eviction_judge(const struct survival_cluster *cluster,
 	return (struct eviction_verdict){ limit_s, stays.is_partial };
 }
 
+uint64_t eviction_wait_ms(const struct eviction_count *count)
+{
+	return MIN((uint64_t)EVICTION_WAIT_MS << count->doublings, EVICTION_WAIT_MAX_MS);
+}
+
 enum eviction_step eviction_step(struct eviction_count *count, struct eviction_verdict verdict,
 				 uint64_t asked_ms, uint64_t now_ms)
 {
-	uint64_t gap_ms = now_ms - count->last_ms;
+	uint64_t gap_ms = asked_ms - count->last_ms;	/* a slow view leaves none */
 
 	if (gap_ms > EVICTION_PAUSE_MS || !(verdict.limit_s || verdict.is_partial))
-		*count = (struct eviction_count){ 0 };
+		*count = (struct eviction_count){ .doublings = count->doublings };
+	if (!verdict.limit_s && verdict.is_partial &&
+	    eviction_wait_ms(count) < EVICTION_WAIT_MAX_MS) {
+		count->doublings++;
+		return EVICTION_WAIT;
+	}
 	if (!verdict.limit_s || now_ms > asked_ms + EVICTION_VIEW_MS)
 		return count->since_ms ? EVICTION_WAIT : EVICTION_STAY;
 	if (!count->since_ms) {

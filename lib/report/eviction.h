@@ -8,7 +8,9 @@
 
 #include "lib/report/survival.h"
 
-#define EVICTION_VIEW_MS	4000U	/* an older view decides nothing */
+#define EVICTION_WAIT_MS	2300U	/* for a view; it doubles while answers are missing */
+#define EVICTION_WAIT_MAX_MS	60000U
+#define EVICTION_VIEW_MS	70000U	/* an older view decides nothing */
 #define EVICTION_GAP_MS		10000U	/* without a complete view, the count then pauses */
 #define EVICTION_PAUSE_MS	300000U	/* and then it ends */
 
@@ -21,7 +23,7 @@ struct eviction_lv {
 
 struct eviction_verdict {
 	uint32_t limit_s;	/* the node leaves if this lasts so long; 0 = it stays */
-	bool is_partial;	/* a member has not answered, or leg states are unknown */
+	bool is_partial;	/* an answer, or a part of one, is missing */
 };
 
 /* @lv has an entry for each LV of @cluster, and @self is the bit of the node that asks. */
@@ -31,7 +33,11 @@ struct eviction_verdict eviction_judge(const struct survival_cluster *cluster,
 /* Zero at first. */
 struct eviction_count {
 	uint64_t since_ms, last_ms, earliest_ms;
+	uint32_t doublings;
 };
+
+/* How long the next view may take. */
+uint64_t eviction_wait_ms(const struct eviction_count *count);
 
 enum eviction_step { EVICTION_STAY, EVICTION_WAIT, EVICTION_LEAVE };
 

@@ -162,13 +162,47 @@ static void seed_run(unsigned int seed)
 static void slow_views(void)
 {
 	const struct eviction_verdict leaves = { LIMIT_S, false }, partial = { 0, true };
-	struct eviction_count count = { 1000, 20000, 0 };
+	struct eviction_count count = { .since_ms = 1000, .last_ms = 20000 };
 
 	OK(eviction_step(&count, partial, 21000, 22000) == EVICTION_WAIT, "one lost answer");
-	OK(eviction_step(&count, leaves, 22000, 27000) == EVICTION_WAIT, "an old view");
+	OK(eviction_step(&count, leaves, 22000, 99000) == EVICTION_WAIT, "an old view");
 	OK(eviction_step(&count, leaves, 27000, 28000) == EVICTION_LEAVE, "a new one decides");
 	OK(eviction_step(&count, leaves, 39000, 39000) == EVICTION_WAIT, "but not after a gap");
 	OK(eviction_step(&count, leaves, 49000, 49000) == EVICTION_LEAVE, "which only pauses");
+}
+
+/* The second at which it leaves if a view needs @needed_ms, and each tenth one twice that. */
+static uint64_t busy_leave_s(uint64_t needed_ms)
+{
+	struct eviction_count count = { 0 };
+	uint64_t now_ms = 1000000;
+
+	for (unsigned int nr = 1; nr < 1000; nr++) {
+		uint64_t asked_ms = now_ms, takes_ms = nr % 10 ? needed_ms : 2 * needed_ms;
+		bool is_late = takes_ms > eviction_wait_ms(&count);
+		struct eviction_verdict verdict = { is_late ? 0 : LIMIT_S, is_late };
+		enum eviction_step step;
+
+		now_ms += is_late ? eviction_wait_ms(&count) : takes_ms;
+		step = eviction_step(&count, verdict, asked_ms, now_ms);
+		if (step == EVICTION_LEAVE)
+			return now_ms / 1000 - 1000;
+		if (step == EVICTION_STAY)
+			count = (struct eviction_count){ 0 };
+		now_ms += 1000;
+	}
+	return UINT64_MAX;
+}
+
+static void busy_nodes(void)
+{
+	for (uint64_t needed_s = 1; needed_s <= 55; needed_s += 6) {
+		uint64_t leave_s = busy_leave_s(needed_s * 1000);
+
+		OK(leave_s >= LIMIT_S && leave_s <= LIMIT_S + 10 + 5 * needed_s,
+		   "with views of %u s, it leaves after %u s", (unsigned int)needed_s,
+		   (unsigned int)leave_s);
+	}
 }
 
 static void held_writes(void)
@@ -198,6 +232,7 @@ int main(void)
 	OK(found.due > 1000 && !found.never, "%u of %u clusters still wait", found.never,
 	   found.due);
 	slow_views();
+	busy_nodes();
 	held_writes();
 	return tap_done();
 }

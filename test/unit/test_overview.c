@@ -477,6 +477,33 @@ static void test_survival(void)
 	predicts("@west", "- -");
 }
 
+static void test_busy_nodes(void)
+{
+	voting_cluster();
+	OK(!overview_has_slow_node(answers) && !overview_eviction(answers).is_partial, "prompt");
+	CM_ASSERT(!json_object_update_new(json_array_get(answers, 1),
+					  parse("{'error':'slow', 'age_ms':6200}")));
+	verdict("ok", "a recent report stands in");
+	shows("nodes.1.age_seconds", "7");
+	shows("nodes.0.age_seconds", "null");
+	OK(strstr(doc_text(view, "summary"), "; n2 is busy, and its report is 7 s old"), "its age");
+	OK(overview_has_slow_node(answers), "waiting would help");
+	(void)json_object_del(json_array_get(answers, 1), "report");
+	verdict("unknown node-unknown", "without one, the node is unknown");
+
+	voting_cluster();
+	set_all("vgs.V", "{'fence_after':60}");
+	set_all("peers.2", "{'member':true, 'id':2, 'name':'n2'}");
+	set(0, "vgs.V.pvs.A", "{'reach':'unreachable'}");
+	set(0, "vgs.V.pvs.B", "{'reach':'unreachable'}");
+	IS_INT(overview_eviction(answers).limit_s, 60, "a node is cut off");
+	doc_set_text(json_array_get(answers, 1), "error", "slow");
+	IS_INT(overview_eviction(answers).limit_s, 0, "a recent report fences nobody");
+	doc_set(json_array_get(answers, 1), "error", NULL);
+	set(0, "vgs.V.pvs.B", "{'reach':'unknown'}");
+	OK(overview_eviction(answers).is_partial, "a late probe does not end the count");
+}
+
 static void test_reported_arrays(void)
 {
 	cluster(1);
@@ -556,6 +583,7 @@ int main(void)
 	test_groups();
 	test_sharing();
 	test_events();
+	test_busy_nodes();
 	test_reported_arrays();
 	test_survival();
 	OK(types_vary(answers) > 500, "no value of the wrong type harms a prediction");

@@ -13,6 +13,8 @@ enum plugin_state print_cluster_plugin(FILE *out, const json_t *view);
 const char *severity_label(const char *word);	/* "CRITICAL" */
 /* As overview_get(), with the 3 s counted from the start of this process. */
 int cluster_view_get(json_t **view, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same, but it gives busy nodes 6 s more. */
+int cluster_view_await(json_t **view, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Likewise, as overview_ask(). */
 int cluster_ask(json_t **answers, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -186,7 +186,7 @@ static int cluster_health(struct cm_errmsg *err)
 {
 	uint64_t start_ms = cm_clock_ms();
 	json_auto_t *view = NULL;
-	int r = cluster_view_get(&view, err);
+	int r = cluster_view_await(&view, err);
 
 	while (!r && asks_again(view_has_stopped(view), start_ms)) {
 		json_decrefp(&view);

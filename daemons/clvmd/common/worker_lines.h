@@ -42,6 +42,7 @@
  * with the job's name and option, and its end is an order with that name and the result.
  */
 #define MONITOR_LINE_ALIVE	"alive"		/* every second */
+#define MONITOR_LINE_NEWS	"news"		/* a PV or a VG has changed its state */
 #define MONITOR_LINE_CMIRRORD	"cmirrord"	/* whether it answers */
 #define MONITOR_LINE_LEVEL	"level"		/* whether all is in sync; not after a failure */
 #define MONITOR_LINE_DEGRADED	"degraded"	/* whether a leg has failed */

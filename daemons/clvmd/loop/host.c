@@ -123,6 +123,7 @@ static void on_view(void *ctx, const struct clu_view *view)
 	op_view(h);
 	commands_expire(h);
 	announce(h);
+	survey_view(h);
 	monitor_tell(h, MONITOR_ORDER_CHANGED, 0, "");
 }
 

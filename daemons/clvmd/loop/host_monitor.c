@@ -135,6 +135,16 @@ static void cmirrord_seen(struct host *h, bool is_up)
 	h->was_cmirrord_up |= is_up;
 }
 
+/* These are repeated while all is well. */
+static bool is_news(const char *word, const char *rest)
+{
+	if (!strcmp(word, MONITOR_LINE_LEVEL))
+		return *rest != '1';
+	if (!strcmp(word, MONITOR_LINE_DEGRADED))
+		return *rest == '1';
+	return strcmp(word, "format") != 0;
+}
+
 static void on_line(void *ctx, char *line)
 {
 	const char *word = strsep(&line, " ");
@@ -143,6 +153,8 @@ static void on_line(void *ctx, char *line)
 	h->monitor_silent_ticks = 0;
 	if (!line)
 		return;
+	if (is_news(word, line))
+		survey_outdate(h);
 	if (!strcmp(word, "alarm") || !strcmp(word, "done"))
 		lg_err("%s", line);
 	else if (!strcmp(word, "log"))

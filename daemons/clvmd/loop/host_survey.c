@@ -10,137 +10,197 @@
 #include "daemons/clvmd/loop/host_notice.h"
 #include "lib/daemon/lg.h"
 
-#define WAIT_MS		2300U
+#define WAIT_MS		2300U	/* unless the client asks for more */
+#define WAIT_MAX_MS	60000U
 #define WORKER_WAIT_MS	1400U	/* for all that it asks; it then needs time to report */
+#define WORKER_MAX_MS	10000U
+#define REPEAT_MS	(REPORT_FRESH_MS - 600U)
 #define WORKER_NICE	(-10)	/* before applications and LVM, and behind the I/O path */
-#define REPORT_MAX_BYTES (448U << 10)	/* those of 32 nodes fit in CTL_REPLY_MAX */
 #define SEND_ROOM_BYTES	(2U << 20)	/* reports must not crowd out operations */
 #define LINE_BYTES	4000U
 
-/* A report that lacks a piece fails its checksum. */
-static void text_append(struct survey_text *to, const char *piece)
+static bool has_send_room(const struct host *h)
 {
-	size_t bytes = strlen(piece);
-	char *grown = to->bytes < REPORT_MAX_BYTES ? realloc(to->text, to->bytes + bytes + 1) :
-						     NULL;
-
-	if (!grown)
-		return;
-	memcpy(grown + to->bytes, piece, bytes + 1);
-	*to = (struct survey_text){ grown, to->bytes + bytes };
-}
-
-static void text_clear(struct survey_text *text)
-{
-	free(text->text);
-	*text = (struct survey_text){ NULL, 0 };
+	return clu_send_room(h->clu) > SEND_ROOM_BYTES;
 }
 
 /* ---- on the node that asks ---- */
 
-static bool is_older(const struct host *h, const struct survey_node *node)
+/* Its entry, or a new one. Those of nodes that have left are freed, so each member finds one. */
+static struct peer_report *peer_get(struct host *h, uint32_t nodeid)
 {
-	return host_peer_is_older(h, node->nodeid, CVW_PROTO_SURVEY);
-}
+	struct peer_report *all = h->survey.peer, *unused = all;
 
-static void node_put(const struct host *h, struct ctl_conn *conn, const struct survey_node *node)
-{
-	ctl_put(conn, "node", "%u", node->nodeid);
-	ctl_put(conn, "name", "%s", clu_node_name(h->clu, node->nodeid));
-	if (!node->is_complete)
-		ctl_put(conn, "error", "%s", is_older(h, node) ? "older" : "silent");
-	for (size_t at = 0; node->is_complete && at < node->report.bytes; at += LINE_BYTES)
-		ctl_put(conn, "data", "%.*s", (int)LINE_BYTES, node->report.text + at);
-}
-
-static void client_answer(const struct host *h, struct ctl_conn *conn)
-{
-	ctl_ok(conn);
-	for (uint32_t i = 0; i < h->survey.node_count; i++) {
-		if (i)
-			ctl_next_object(conn);
-		node_put(h, conn, &h->survey.node[i]);
+	for (struct peer_report *peer = all; peer < all + CLU_NODES_MAX; peer++) {
+		if (peer->nodeid == nodeid)
+			return peer;
+		if (!peer->nodeid)
+			unused = peer;
 	}
-	ctl_end(conn);
+	peer_report_free(unused);
+	unused->nodeid = nodeid;
+	return unused;
 }
 
-/* Answers the clients that are due by @due_ms. The survey ends with the last one. */
-static void clients_answer(void *ctx, uint64_t due_ms)
+static bool is_older(const struct host *h, uint32_t nodeid)
+{
+	return host_peer_is_older(h, nodeid, CVW_PROTO_SURVEY);
+}
+
+static enum peer_answer answer_of(struct host *h, const struct survey_client *client,
+				  uint32_t nodeid)
+{
+	return peer_report_answer(peer_get(h, nodeid), client->round_ms, loop_now_ms(h->loop));
+}
+
+static void node_put(struct host *h, const struct survey_client *client, uint32_t nodeid)
+{
+	const struct report_copy *report = &peer_get(h, nodeid)->newest;
+	enum peer_answer answer = answer_of(h, client, nodeid);
+	struct ctl_conn *conn = client->conn;
+
+	ctl_put(conn, "node", "%u", nodeid);
+	ctl_put(conn, "name", "%s", clu_node_name(h->clu, nodeid));
+	if (answer == PEER_SILENT)
+		ctl_put(conn, "error", "%s", is_older(h, nodeid) ? "older" : "silent");
+	else if (answer != PEER_FRESH)
+		ctl_put(conn, "error", "slow");
+	if (answer != PEER_FRESH && answer != PEER_RECENT)
+		return;
+	ctl_put(conn, "age_ms", "%" PRIu64, loop_now_ms(h->loop) - report->begun_ms);
+	for (size_t at = 0; at < report->packed.bytes; at += LINE_BYTES)
+		ctl_put(conn, "data", "%.*s", (int)LINE_BYTES, report->packed.text + at);
+}
+
+static void client_answer(struct host *h, const struct survey_client *client)
+{
+	uint32_t self = clu_nodeid(h->clu);
+
+	ctl_ok(client->conn);
+	node_put(h, client, self);
+	for (uint32_t i = 0; i < h->view.member_count; i++) {
+		if (h->view.member[i] == self)
+			continue;
+		ctl_next_object(client->conn);
+		node_put(h, client, h->view.member[i]);
+	}
+	ctl_end(client->conn);
+}
+
+static bool client_waits(struct host *h, const struct survey_client *client)
+{
+	bool waits = answer_of(h, client, clu_nodeid(h->clu)) != PEER_FRESH;
+
+	for (uint32_t i = 0; i < h->view.member_count; i++)
+		waits |= answer_of(h, client, h->view.member[i]) != PEER_FRESH &&
+			 !is_older(h, h->view.member[i]);
+	return waits;
+}
+
+/* Returns when the next one expires. */
+static uint64_t reports_expire(struct survey *survey, uint64_t now_ms)
+{
+	uint64_t next_ms = LOOP_NEVER;
+
+	for (struct peer_report *peer = survey->peer; peer < survey->peer + CLU_NODES_MAX; peer++) {
+		uint64_t end_ms = peer->newest.arrived_ms + REPORT_RECENT_MS;
+
+		if (peer->newest.round_ms && end_ms > now_ms) {
+			next_ms = MIN(next_ms, end_ms);
+			continue;
+		}
+		survey_text_clear(&peer->newest.packed);
+		peer->newest.round_ms = 0;
+	}
+	return next_ms;
+}
+
+/* Answers the clients that have all reports, or are due. */
+static void clients_answer(void *ctx, uint64_t now_ms)
 {
 	struct host *h = ctx;
 	struct survey *survey = &h->survey;
-	uint64_t next_ms = survey->end_ms;
+	uint64_t next_ms = LOOP_NEVER;
 
 	for (uint32_t i = survey->client_count; i--;) {
-		if (survey->client[i].end_ms > due_ms) {
-			next_ms = MIN(next_ms, survey->client[i].end_ms);
+		struct survey_client *client = &survey->client[i];
+
+		if (client->end_ms > now_ms && client_waits(h, client)) {
+			next_ms = MIN(next_ms, client->end_ms);
 			continue;
 		}
-		client_answer(h, survey->client[i].conn);
-		survey->client[i] = survey->client[--survey->client_count];
+		client_answer(h, client);
+		*client = survey->client[--survey->client_count];
 	}
-	if (survey->client_count) {
-		survey->deadline.fn = clients_answer;
-		survey->deadline.ctx = h;
-		loop_timer_set(h->loop, &survey->deadline, next_ms);
-		return;
-	}
-	while (survey->node_count)
-		text_clear(&survey->node[--survey->node_count].report);
+	survey->timer.fn = clients_answer;
+	survey->timer.ctx = h;
+	loop_timer_set(h->loop, &survey->timer,
+		       survey->client_count ? next_ms : reports_expire(survey, now_ms));
 }
 
-static void piece_take(struct host *h, uint32_t from, uint64_t offset, const char *piece)
+void survey_view(struct host *h)
 {
 	struct survey *survey = &h->survey;
-	bool is_pending = false;
 
-	for (uint32_t i = 0; i < survey->node_count; i++) {
-		struct survey_node *node = &survey->node[i];
-
-		/* The offset skips the rest of a report that had begun before the request. */
-		if (node->nodeid == from && !node->is_complete && offset == node->report.bytes) {
-			text_append(&node->report, piece);
-			node->is_complete = !*piece;
-		}
-		is_pending |= !node->is_complete && !is_older(h, node);
-	}
-	if (!is_pending)
-		clients_answer(h, survey->end_ms);
+	for (struct peer_report *peer = survey->peer; peer < survey->peer + CLU_NODES_MAX; peer++)
+		if (!host_in_view(h, peer->nodeid))
+			peer_report_free(peer);
+	survey_outdate(h);
+	clients_answer(h, loop_now_ms(h->loop));
 }
 
 /* ---- on every node ---- */
+
+void survey_outdate(struct host *h)
+{
+	h->survey.news_ms = peer_get(h, clu_nodeid(h->clu))->news_ms = loop_now_ms(h->loop);
+}
 
 static void on_line(void *ctx, char *line)
 {
 	struct host *h = ctx;
 
 	if (!strncmp(line, WORK_LINE_REPORT, strlen(WORK_LINE_REPORT)))
-		text_append(&h->survey.own, line + strlen(WORK_LINE_REPORT));
+		survey_text_append(&h->survey.own, line + strlen(WORK_LINE_REPORT));
 }
 
 /* All pieces are queued at once, so a request that finds the worker running precedes them all. */
+static void report_send(struct host *h, uint64_t took_ms)
+{
+	const struct survey_text *own = &h->survey.own;
+
+	notice_send(h, "report-took", took_ms, "");
+	for (size_t at = 0; at < own->bytes; at += NOTICE_TEXT_BYTES)
+		notice_send(h, "report", at, own->text + at);
+	notice_send(h, "report", own->bytes, "");
+}
+
+static void worker_start(struct host *h);
+
 static void on_end(void *ctx)
 {
 	struct host *h = ctx;
-	struct survey_text *own = &h->survey.own;
-	bool is_recent = loop_now_ms(h->loop) < h->survey.started_ms + 2ULL * WAIT_MS;
+	struct survey *survey = &h->survey;
+	struct peer_report *self = peer_get(h, clu_nodeid(h->clu));
+	uint64_t now_ms = loop_now_ms(h->loop), took_ms = now_ms - survey->started_ms;
+	bool repeats = survey->asked_ms > survey->started_ms + REPEAT_MS;
 
-	if (is_recent && h->survey.is_wanted && clu_send_room(h->clu) > SEND_ROOM_BYTES) {
-		for (size_t at = 0; at < own->bytes; at += NOTICE_TEXT_BYTES)
-			notice_send(h, "report", at, own->text + at);
-		notice_send(h, "report", own->bytes, "");
-	}
-	if (is_recent) {
-		piece_take(h, clu_nodeid(h->clu), 0, own->text ?: "");
-		piece_take(h, clu_nodeid(h->clu), own->bytes, "");
-	}
-	h->survey.is_wanted = false;
-	text_clear(own);
+	if (survey->is_wanted && took_ms < WAIT_MAX_MS && has_send_room(h))
+		report_send(h, took_ms);
+	self->took_ms = took_ms;
+	peer_report_piece(self, 0, survey->own.text ?: "", survey->round_ms, now_ms);
+	peer_report_piece(self, survey->own.bytes, "", survey->round_ms, now_ms);
+	survey_text_clear(&survey->own);
+	survey->is_wanted &= repeats;
+	clients_answer(h, now_ms);
+	if (repeats)
+		worker_start(h);
 }
 
 static void worker_start(struct host *h)
 {
 	struct survey *survey = &h->survey;
+	uint64_t wait_ms = MIN(MAX(survey->patience_ms / 2, WORKER_WAIT_MS), WORKER_MAX_MS);
 	char words[128];
 	const char *const args[] = { "survey", words, NULL };
 	int r;
@@ -148,8 +208,8 @@ static void worker_start(struct host *h)
 	if (child_is_running(&survey->worker))
 		return;
 	survey->started_ms = loop_now_ms(h->loop);
-	(void)snprintf(words, sizeof(words), "words=%" PRIu64 " %s",
-		       survey->started_ms + WORKER_WAIT_MS, h->provider);
+	(void)snprintf(words, sizeof(words), "words=%" PRIu64 " %s", survey->started_ms + wait_ms,
+		       h->provider);
 	r = child_start(&survey->worker, h->loop, args, on_line, on_end, h);
 	if (r)
 		lg_warn("cannot report for the cluster view: %s", cm_strerror(r));
@@ -157,64 +217,90 @@ static void worker_start(struct host *h)
 		(void)setpriority(PRIO_PROCESS, (id_t)survey->worker.pid, WORKER_NICE);
 }
 
-bool survey_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
+/* Returns whether a report is being made. */
+static bool request_take(struct host *h, uint64_t patience_ms)
 {
-	bool is_own = from == clu_nodeid(h->clu);
-	const char *piece;
-	uint64_t offset;
+	h->survey.asked_ms = loop_now_ms(h->loop);
+	h->survey.patience_ms = patience_ms;
+	worker_start(h);
+	return child_is_running(&h->survey.worker);
+}
 
-	if (notice_is(msg, "report", &offset, &piece)) {
-		if (!is_own && !h->survey.is_in_flight)
-			piece_take(h, from, offset, piece);
-		return true;
-	}
-	if (!notice_is(msg, "survey", &offset, &piece))
+/* Returns false for any other message. This node takes its own report directly. */
+static bool answer_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
+{
+	uint64_t now_ms = loop_now_ms(h->loop), round_ms = h->survey.delivered_round_ms, number;
+	bool is_other = from != clu_nodeid(h->clu);
+	const char *text;
+
+	if (notice_is(msg, "reporting", &number, &text)) {
+		if (is_other) {
+			peer_get(h, from)->working_round_ms = round_ms;
+			peer_get(h, from)->news_ms = now_ms - MIN(number, now_ms);
+		}
+	} else if (notice_is(msg, "report-took", &number, &text)) {
+		peer_get(h, from)->took_ms = number;
+	} else if (!notice_is(msg, "report", &number, &text)) {
 		return false;
-	if (is_own) {
-		h->survey.is_in_flight = false;
-	} else {
-		h->survey.is_wanted = true;
-		worker_start(h);
+	} else if (is_other) {
+		peer_report_piece(peer_get(h, from), number, text, round_ms, now_ms);
+		if (!*text)
+			clients_answer(h, now_ms);
 	}
 	return true;
 }
 
-/* The request may have waited in the socket, so the client states its deadline. */
-static void client_add(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
+bool survey_receive(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
 	struct survey *survey = &h->survey;
-	struct cm_errmsg ignored;
-	uint64_t end_ms;
+	uint64_t patience_ms;
+	const char *round;
 
-	if (!survey->node_count)
-		survey->end_ms = loop_now_ms(h->loop) + WAIT_MS;
-	if (ctl_req_get_u64(req, "end_ms", survey->end_ms, &end_ms, &ignored) || !end_ms)
-		end_ms = survey->end_ms;
-	survey->client[survey->client_count++] = (struct survey_client){ conn, end_ms };
-	clients_answer(h, 0);	/* only sets the timer */
+	if (!notice_is(msg, "survey", &patience_ms, &round))
+		return answer_receive(h, from, msg);
+	if (from == clu_nodeid(h->clu)) {
+		survey->delivered_round_ms = strtoull(round, NULL, 10);
+		return true;
+	}
+	survey->is_wanted = true;
+	if (request_take(h, patience_ms) && has_send_room(h))
+		notice_send(h, "reporting", loop_now_ms(h->loop) - survey->news_ms, "");
+	return true;
+}
+
+static void round_start(struct host *h, uint64_t patience_ms)
+{
+	struct survey *survey = &h->survey;
+	char round[24];
+
+	survey->round_ms = MAX(loop_now_ms(h->loop), survey->round_ms + 1);
+	(void)snprintf(round, sizeof(round), "%" PRIu64, survey->round_ms);
+	if (has_send_room(h))
+		notice_send(h, "survey", patience_ms, round);
+	/* At once: while a node fails, corosync delivers nothing for seconds. */
+	if (request_take(h, patience_ms))
+		peer_get(h, clu_nodeid(h->clu))->working_round_ms = survey->round_ms;
 }
 
 void survey_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	struct survey *survey = &h->survey;
-	uint32_t self = clu_nodeid(h->clu);
+	uint64_t now_ms = loop_now_ms(h->loop), end_ms, patience_ms;
+	struct cm_errmsg ignored;
 
 	if (survey->client_count == SURVEY_CLIENTS_MAX) {
 		ctl_error(conn, -EBUSY, "too many clients wait for the cluster view");
 		ctl_end(conn);
 		return;
 	}
-	client_add(h, conn, req);
-	if (survey->node_count)
-		return;
-	survey->node[survey->node_count++] = (struct survey_node){ .nodeid = self };
-	for (uint32_t i = 0; i < h->view.member_count; i++)
-		if (h->view.member[i] != self)
-			survey->node[survey->node_count++] =
-				(struct survey_node){ .nodeid = h->view.member[i] };
-	survey->is_in_flight = true;
-	if (clu_send_room(h->clu) > SEND_ROOM_BYTES)
-		notice_send(h, "survey", 0, "");
-	/* At once: while a node fails, corosync delivers nothing for seconds. */
-	worker_start(h);
+	/* The request may have waited in the socket, so the client states its deadline. */
+	if (ctl_req_get_u64(req, "end_ms", UINT64_MAX, &end_ms, &ignored) || !end_ms)
+		end_ms = now_ms + WAIT_MS;
+	end_ms = MIN(end_ms, now_ms + WAIT_MAX_MS);
+	patience_ms = end_ms - MIN(end_ms, now_ms);
+	if (!survey->client_count || now_ms > survey->round_ms + WAIT_MS)
+		round_start(h, patience_ms);
+	survey->client[survey->client_count++] =
+		(struct survey_client){ conn, survey->round_ms, end_ms };
+	clients_answer(h, now_ms);
 }

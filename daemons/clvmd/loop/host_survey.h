@@ -8,6 +8,7 @@
 
 #include "daemons/clvmd/common/cvw.h"
 #include "daemons/clvmd/loop/child.h"
+#include "daemons/clvmd/loop/peer_report.h"
 #include "lib/cluster/clu.h"
 #include "lib/daemon/ctl.h"
 
@@ -15,40 +16,35 @@
 
 struct host;
 
-struct survey_text {
-	char *text;
-	size_t bytes;
-};
-
 /* Zero at first. */
 struct survey {
 	/* This node's report */
 	struct child worker;
 	struct survey_text own;
-	uint64_t started_ms;
-	bool is_wanted;		/* by another node */
-	/* While this node has clients */
-	uint32_t client_count, node_count;
+	uint64_t started_ms, news_ms;
+	uint64_t asked_ms, patience_ms;	/* of the last request */
+	bool is_wanted;			/* by another node */
+	/* For this node's clients */
+	uint32_t client_count;
 	struct survey_client {
 		struct ctl_conn *conn;
-		uint64_t end_ms;
+		uint64_t round_ms, end_ms;
 	} client[SURVEY_CLIENTS_MAX];
-	struct survey_node {
-		uint32_t nodeid;
-		bool is_complete;
-		struct survey_text report;
-	} node[CLU_NODES_MAX];
-	struct loop_timer deadline;
-	uint64_t end_ms;	/* no client waits longer */
-	bool is_in_flight;	/* our request has not been delivered yet */
+	struct peer_report peer[CLU_NODES_MAX];
+	uint64_t round_ms, delivered_round_ms;
+	struct loop_timer timer;
 };
 
 /*
  * The control verb "survey [end_ms=TIME]", by cm_clock_ms(). Answers node= and name= for each node,
- * and error= or data= lines.
+ * then error= unless its report is fresh, and age_ms= and data= lines if it has a usable one.
  */
 void survey_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *req);
-/* Returns whether @msg was the notice "survey" or "report". */
+/* Returns whether @msg was a notice of the survey. */
 bool survey_receive(struct host *h, uint32_t from, const struct cvw_msg *msg);
+/* This node's state has changed, so its earlier reports cannot stand in for a late one. */
+void survey_outdate(struct host *h);
+/* After a change of the membership. */
+void survey_view(struct host *h);
 
 #endif

@@ -26,6 +26,14 @@ static int cluster_leave(struct job_run *run)
 	return 0;
 }
 
+/* A view can take a minute, in which the paths may have returned. */
+static bool has_storage_again(void)
+{
+	json_auto_t *probes = json_load_file(INVENTORY_PROBES, 0, NULL);
+
+	return probes_are_recent(probes) && !doc_flag(probes, "is_cut_off");
+}
+
 int job_eviction(struct job_run *run)
 {
 	struct eviction_count count = { 0 };
@@ -37,12 +45,16 @@ int job_eviction(struct job_run *run)
 		struct cm_errmsg ignored;
 		enum eviction_step step;
 
-		if (!overview_ask(CLVMD_SOCKET, 0, &answers, &ignored))
+		if (!overview_await(CLVMD_SOCKET, eviction_wait_ms(&count), &answers, &ignored))
 			verdict = overview_eviction(answers);
+		if (!verdict.limit_s && has_storage_again())
+			return 0;
 		step = eviction_step(&count, verdict, asked_ms, cm_clock_ms());
-		if (step != EVICTION_WAIT)
-			return step == EVICTION_LEAVE ? cluster_leave(run) : 0;
-		if (!since_ms)
+		if (step == EVICTION_STAY)
+			return 0;
+		if (step == EVICTION_LEAVE && !has_storage_again())
+			return cluster_leave(run);
+		if (!since_ms && count.since_ms)
 			work_say("log this node is cut off from the storage, and others are not; "
 				 "it will be fenced in %u s", verdict.limit_s);
 		(void)poll(NULL, 0, 1000);

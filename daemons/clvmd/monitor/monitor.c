@@ -104,8 +104,8 @@ static int monitor_run(struct work *w, struct cm_errmsg *err)
 		uint64_t next_ms = planner_run(&model, cm_clock_ms()), now_ms;
 
 		runner_dispatch(&model);
-		if (observer.is_tick || model.stops != saved_stops)
-			probes_save(&model);
+		if ((observer.is_tick || model.stops != saved_stops) && probes_save(&model))
+			work_say(MONITOR_LINE_NEWS " 1");
 		saved_stops = model.stops;
 		(void)poll(NULL, 0, gather_ms(&model));
 		now_ms = cm_clock_ms();

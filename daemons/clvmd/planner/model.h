@@ -247,6 +247,7 @@ struct model {
 	uint64_t stops;			/* counts the steps of mirrors' deactivations */
 	uint64_t scrub_requests, scrub_records;	/* the stamps of scrub_store.h */
 	struct job scrub_list, scrub;
+	bool is_cut_off;		/* it reaches no current leg of some active mirror */
 	struct job stale_alarms, domains, shared_vgs, eviction;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;

@@ -237,11 +237,15 @@ void rule_eviction(struct plan *plan)
 	struct job *job = &plan->model->eviction;
 	const struct model_lv *lv;
 
-	/* This node cannot read the metadata, so only the others may know the limit. */
-	dm_list_iterate_items(lv, &plan->model->lvs)
-		if (lv_is_cut_off(lv))
-			(void)job_start_at(&plan->schedule, job, job->ended_ms +
-					   (lv->listing.fences ? PROBE_FAST_MS : ASK_LIMIT_MS));
+	plan->model->is_cut_off = false;
+	dm_list_iterate_items(lv, &plan->model->lvs) {
+		if (!lv_is_cut_off(lv))
+			continue;
+		plan->model->is_cut_off = true;
+		/* This node cannot read the metadata, so only the others may know the limit. */
+		(void)job_start_at(&plan->schedule, job, job->ended_ms +
+				   (lv->listing.fences ? PROBE_FAST_MS : ASK_LIMIT_MS));
+	}
 }
 
 bool lv_has_placement(const struct model_lv *lv)

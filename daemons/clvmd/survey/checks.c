@@ -14,14 +14,18 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 #include "base/process.h"
+#include "base/sysfs.h"
 
 #define ANSWER_FD	3
 #define ANSWER_BYTES	65536
 #define LEAST_WAIT_MS	200U	/* in all: until the caller sleeps, a daemon may not get to run */
+#define BUSY_WAIT_MS	4000U
+#define BUSY_STEP_MS	500U
 #define STACK_BYTES	(256U << 10)
 
 struct check {
@@ -99,24 +103,65 @@ void checks_start(struct checks *checks)
 	checks->fd = fd[0];
 }
 
-static bool answer_await(struct checks *checks)
+/* Two fields of a line of statistics, counted from 0. */
+static uint64_t fields_sum(char *line, unsigned int one, unsigned int other)
 {
-	struct pollfd ready = { .fd = checks->fd, .events = POLLIN };
-	uint64_t now_ms = cm_clock_ms();
-	uint64_t end_ms = now_ms + LEAST_WAIT_MS - MIN(checks->waited_ms, LEAST_WAIT_MS);
-	int count = poll(&ready, 1, (int)(MAX(end_ms, checks->end_ms) - now_ms));
+	uint64_t sum = 0;
+	unsigned int nr = 0;
 
-	checks->waited_ms += cm_clock_ms() - now_ms;
-	return count > 0;
+	for (char *rest, *field = strtok_r(line, " ", &rest); field;
+	     field = strtok_r(NULL, " ", &rest), nr++)
+		if (nr == one || nr == other)
+			sum += strtoull(field, NULL, 10);
+	return sum;
 }
 
-static bool answer_receive(struct checks *checks)
+/* The requests that @disk has completed; without one, the time that the processors have idled. */
+static uint64_t load_sample(dev_t disk)
+{
+	char line[512];
+
+	if (!disk)
+		return cm_sysfs_line(line, sizeof(line), "/proc/stat") ? fields_sum(line, 4, 5) : 0;
+	(void)cm_sysfs_line(line, sizeof(line), "/sys/dev/block/%u:%u/stat", major(disk),
+			    minor(disk));
+	return fields_sum(line, 0, 4);
+}
+
+/* A check that merely waits for its turn gets more time, and one that hangs does not. */
+static bool answer_await(struct checks *checks, dev_t disk)
+{
+	struct pollfd ready = { .fd = checks->fd, .events = POLLIN };
+
+	if (poll(&ready, 1, 0) > 0)
+		return true;
+	for (;;) {
+		uint64_t before = load_sample(disk), now_ms = cm_clock_ms();
+		uint64_t end_ms = now_ms + LEAST_WAIT_MS - MIN(checks->waited_ms, LEAST_WAIT_MS);
+		uint64_t wait_ms = MAX(end_ms, checks->end_ms + checks->extra_ms) - now_ms;
+		int count = poll(&ready, 1, (int)wait_ms);
+
+		checks->waited_ms += cm_clock_ms() - now_ms;
+		if (count > 0)
+			return true;
+		if (checks->extra_ms >= BUSY_WAIT_MS || checks->has_hung)
+			return false;
+		/* After a short wait, an unchanged sample says nothing. */
+		if (wait_ms >= LEAST_WAIT_MS / 2 && (load_sample(disk) != before) != (disk != 0)) {
+			checks->has_hung = true;
+			return false;
+		}
+		checks->extra_ms = cm_clock_ms() + BUSY_STEP_MS - checks->end_ms;
+	}
+}
+
+static bool answer_receive(struct checks *checks, dev_t disk)
 {
 	static char text[ANSWER_BYTES];
 	json_t *answer;
 	ssize_t bytes;
 
-	if (!answer_await(checks))
+	if (!answer_await(checks, disk))
 		return false;
 	bytes = recv(checks->fd, text, sizeof(text), 0);
 	if (bytes <= 0)
@@ -131,10 +176,15 @@ json_t *checks_answer(const struct checks *checks, const char *name)
 	return doc_get(checks->answers, name);
 }
 
-int checks_result(struct checks *checks, const char *name)
+int checks_disk_result(struct checks *checks, const char *name, dev_t disk)
 {
 	while (!checks_answer(checks, name))
-		if (!answer_receive(checks))
+		if (!answer_receive(checks, disk))
 			return -ETIMEDOUT;
 	return (int)json_integer_value(doc_get(checks_answer(checks, name), "result"));
+}
+
+int checks_result(struct checks *checks, const char *name)
+{
+	return checks_disk_result(checks, name, 0);
 }

@@ -8,6 +8,8 @@
 #ifndef CM_CLVMD_CHECKS_H
 #define CM_CLVMD_CHECKS_H
 
+#include <sys/types.h>
+
 #include "lib/report/overview/doc.h"
 
 /* Returns 0 or a negative code, and may add members to @answer. */
@@ -19,15 +21,21 @@ struct checks {
 	uint64_t end_ms;	/* of cm_clock_ms() */
 	struct check *first;
 	json_t *answers;
-	uint64_t waited_ms;
+	uint64_t waited_ms, extra_ms;
+	bool has_hung;
 	int fd;
 };
 
 /* @name is a file name. The strings are borrowed until checks_start(). */
 void checks_add(struct checks *checks, const char *name, check_fn *fn, const char *argument);
 void checks_start(struct checks *checks);
-/* Returns the result of the check, or -ETIMEDOUT at most 200 ms after the deadline. */
+/*
+ * Returns the result of the check, or -ETIMEDOUT soon after the deadline. That moves by up to 4 s
+ * while no processor is idle.
+ */
 int checks_result(struct checks *checks, const char *name);
+/* The same, but the deadline moves while @disk completes other requests. */
+int checks_disk_result(struct checks *checks, const char *name, dev_t disk);
 /* After checks_result(). NULL if there is none. */
 json_t *checks_answer(const struct checks *checks, const char *name);
 

@@ -48,7 +48,12 @@ bool inventory_has_shrunk(const json_t *inventory, const json_t *previous);
 int inventory_save(const json_t *inventory, const char *vg);
 json_t *inventory_load(const char *vg);	/* or NULL */
 
-/* The VGs of the model, and the last probe of each PV. Called every second; never blocks. */
-void probes_save(const struct model *model);
+/*
+ * The VGs of the model, and the last probe of each PV. Called every second; never blocks. Returns
+ * whether they have changed.
+ */
+bool probes_save(const struct model *model);
+/* @probes: the contents of INVENTORY_PROBES, or NULL. */
+bool probes_are_recent(const json_t *probes);
 
 #endif

@@ -2,8 +2,11 @@
 /* probes.c - publishes which PVs the monitor reaches. */
 #include <string.h>
 
+#include "base/clock.h"
 #include "daemons/clvmd/planner/planner.h"
 #include "daemons/clvmd/survey/inventory.h"
+
+#define PROBES_MAX_AGE_MS 10000U
 
 /* A probe is more recent than LVM's search, which may itself hang. */
 static const char *reach_of(const struct model_pv *pv, const char *uuid)
@@ -38,18 +41,31 @@ static void vg_add(json_t *vgs, const struct model_vg *vg, uint64_t now_ms)
 	}
 }
 
-void probes_save(const struct model *model)
+bool probes_save(const struct model *model)
 {
-	json_auto_t *probes = json_object();
+	static json_t *last;
+	json_t *probes = json_object();
 	const struct model_vg *vg;
+	bool is_news;
 
-	doc_set_number(probes, "time_ms", model->tick_ms);
+	doc_set(probes, "is_cut_off", json_boolean(model->is_cut_off));
 	doc_set_number(probes, "no_path_timeout", model->no_path_timeout_s);
 	doc_set(probes, "is_local", json_boolean(model->is_local_provider));
 	doc_set(probes, "is_list_stuck", json_boolean(vg_list_is_stuck(model, model->tick_ms)));
 	dm_list_iterate_items(vg, &model->vgs)
 		if (vg->lockspace || vg->sum.is_used)
 			vg_add(doc_child(probes, "vgs"), vg, model->tick_ms);
+	doc_copy(probes, last, "time_ms", NULL);
+	is_news = !json_equal(probes, last);
+	json_decref(last);
+	last = probes;
+	doc_set_number(probes, "time_ms", model->tick_ms);
 	(void)doc_save(probes, INVENTORY_PROBES,
 			FILE_CACHED);	/* an old file is reported as such */
+	return is_news;
+}
+
+bool probes_are_recent(const json_t *probes)
+{
+	return probes && cm_clock_ms() < doc_number(probes, "time_ms") + PROBES_MAX_AGE_MS;
 }

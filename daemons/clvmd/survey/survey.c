@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/clock.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/report/findings.h"
@@ -15,6 +16,7 @@
 #include "lib/report/snapshots.h"
 
 #define EVENTS_MAX	100U
+#define LEAST_WAIT_MS	700U	/* on a busy node, this process may start after its deadline */
 #define PIECE_BYTES	1000
 #define HEAP_STEP_BYTES	(4 << 20)
 
@@ -96,7 +98,8 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 				"version", CM_VERSION, "findings");
 	const json_t *probes = json_load_file(INVENTORY_PROBES, 0, NULL);
 	char *text;
-	struct checks checks = { INVENTORY_DIR, .end_ms = strtoull(w->words ?: "", &text, 10) };
+	uint64_t end_ms = strtoull(w->words ?: "", &text, 10), now_ms = cm_clock_ms();
+	struct checks checks = { INVENTORY_DIR, .end_ms = MAX(end_ms, now_ms + LEAST_WAIT_MS) };
 	struct checks raid = checks;
 	bool is_clustered = !strcmp(text, " corosync");
 

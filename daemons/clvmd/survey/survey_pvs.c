@@ -42,9 +42,10 @@ void survey_pvs_ask(struct checks *checks, const json_t *probes)
 }
 
 /* A PV that is merely slow must not be critical, so only the monitor calls one hung. */
-static const char *reach_of(struct checks *checks, const char *uuid)
+static const char *reach_of(struct checks *checks, const char *uuid, const json_t *probed)
 {
-	if (checks_result(checks, uuid))
+	if (checks_disk_result(checks, uuid,
+			       doc_number(doc_get(doc_get(probed, "pvs"), uuid), "dev")))
 		return "unknown";
 	return doc_is(checks_answer(checks, uuid), "uuid", uuid) ? "ok" : "unreachable";
 }
@@ -113,9 +114,11 @@ void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes)
 	json_auto_t *failing = json_object();
 
 	DOC_EACH_MEMBER(vg, doc_get(doc, "vgs")) {
+		const json_t *probed = doc_get(doc_get(probes, "vgs"), doc_text(vg, "name"));
+
 		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
 			if (doc_is(pv, "reach", "ok"))
-				doc_set_text(pv, "reach", reach_of(checks, DOC_KEY(pv)));
+				doc_set_text(pv, "reach", reach_of(checks, DOC_KEY(pv), probed));
 			if (doc_is(pv, "reach", "unreachable"))
 				doc_set(failing, DOC_KEY(vg), json_incref(vg));
 		}

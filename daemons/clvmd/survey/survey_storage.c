@@ -15,7 +15,6 @@
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/scrub_summary.h"
 
-#define PROBES_MAX_AGE_MS	10000U
 #define SCRUB_OVERDUE_S		(30 * 86400ULL)
 
 static void device_set(json_t *pv, dev_t dev)
@@ -208,8 +207,7 @@ static bool vg_add(json_t *doc, const char *name, json_t *probed, bool is_recent
 
 void survey_storage(json_t *doc, const json_t *probes)
 {
-	bool is_recent = probes &&
-			 cm_clock_ms() < doc_number(probes, "time_ms") + PROBES_MAX_AGE_MS;
+	bool is_recent = probes_are_recent(probes);
 
 	doc_set(doc, "lists_all_vgs", json_boolean(is_recent));
 	if (!is_recent)

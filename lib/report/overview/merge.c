@@ -72,6 +72,15 @@ static struct merge merge_of(json_t *indexes)
 	};
 }
 
+static void ages_mention(json_t *view)
+{
+	DOC_EACH(node, doc_get(view, "nodes"))
+		if (doc_get(node, "age_seconds"))
+			doc_printf(view, "summary", "%s; %s is busy, and its report is %" PRIu64
+				   " s old", doc_text(view, "summary"), doc_text(node, "name"),
+				   doc_number(node, "age_seconds"));
+}
+
 static json_t *view_make(struct merge *merge, const json_t *answers, uint64_t time_s)
 {
 	json_t *view = json_object();
@@ -93,6 +102,7 @@ static json_t *view_make(struct merge *merge, const json_t *answers, uint64_t ti
 	merge_domains(merge);
 	doc_set_number(view, "unprotected", merge_risks(merge));
 	merge_problems(merge, view);
+	ages_mention(view);
 	doc_set(view, "events", events_merge(merge));
 	return view;
 }
@@ -142,16 +152,46 @@ json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_e
 	return doc;
 }
 
+/* What a busy node has not found out in time is no evidence of a working path. */
+static bool has_gaps(const struct merge *merge)
+{
+	DOC_EACH_MEMBER(report, merge->reports) {
+		if (!doc_flag(report, "lists_all_vgs") || !doc_get(report, "mirror_count") ||
+		    !doc_get(report, "quorum"))
+			return true;
+		DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
+			DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
+				if (doc_is(pv, "reach", "unknown"))
+					return true;
+	}
+	return false;
+}
+
+static json_t *recent_reports_drop(const json_t *answers)
+{
+	json_t *fresh = json_array();
+
+	DOC_EACH(answer, answers) {
+		json_t *copy = doc_append(fresh, json_copy(answer));
+
+		if (doc_is(answer, "error", "slow"))
+			(void)json_object_del(copy, "report");
+	}
+	return fresh;
+}
+
 struct eviction_verdict overview_eviction(const json_t *answers)
 {
 	json_auto_t *indexes = json_object();
 	struct merge merge = merge_of(indexes);
-	json_auto_t *view = view_make(&merge, answers, 0);
+	json_auto_t *fresh = recent_reports_drop(answers);
+	json_auto_t *view = view_make(&merge, fresh, 0);
 	struct eviction_verdict verdict;
 	struct forecast forecast;
 
 	forecast_open(&forecast, &merge);
 	verdict = forecast_eviction(&forecast, doc_text(view, "node"));
 	forecast_close(&forecast);
+	verdict.is_partial |= has_gaps(&merge);
 	return verdict;
 }

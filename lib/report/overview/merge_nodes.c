@@ -4,6 +4,8 @@
 
 #include "lib/report/overview/merge.h"
 
+#define OLD_MS 10000U	/* the age of a report is shown from here on, or if it is a stand-in */
+
 static const struct absence {
 	const char *word, *state;
 	enum finding_id id;
@@ -12,6 +14,8 @@ static const struct absence {
 	{ "invalid", "unknown", FINDING_NODE_UNKNOWN, "clvmd sent no usable report",
 	  "run cmirrorctl health there, and see journalctl -u clvmd" },
 	{ "silent", "unknown", FINDING_NODE_UNKNOWN, "no answer", NULL },
+	{ "slow", "unknown", FINDING_NODE_UNKNOWN, "too busy to report in time",
+	  "ask again; if this lasts, check the load of that node" },
 	{ "late", "unknown", FINDING_NODE_UNKNOWN, "its report was not read in time",
 	  "ask on a node that is less busy" },
 	{ "busy", "unknown", FINDING_DAEMON_SILENT, "clvmd is busy or hangs",
@@ -43,6 +47,9 @@ static json_t *node_add(struct merge *merge, const json_t *named, const json_t *
 	doc_set(node, "reason", NULL);
 	doc_copy(node, report, "version", "quorate", NULL);
 	doc_set(node, "mirrors", json_incref(doc_get(report, "mirror_count")));
+	doc_set(node, "age_seconds", NULL);
+	if (report && (doc_is(named, "error", "slow") || doc_number(named, "age_ms") >= OLD_MS))
+		doc_set_number(node, "age_seconds", (doc_number(named, "age_ms") + 999) / 1000);
 	return node;
 }
 

@@ -23,7 +23,8 @@ int overview_get(const char *socket, uint64_t spent_ms, json_t **view,
 
 /*
  * The view from an array with an answer for each member of clvmd's group, the asking node first:
- * { id, name, report }, or { id, name, error } with "silent", "busy", "older", "late" or "stopped".
+ * { id, name, report, age_ms }, or { id, name, error } with "silent", "slow", "busy", "older",
+ * "late" or "stopped". A node that is "slow" may have a recent report in place of a fresh one.
  * Pure; the result shares values with @answers.
  */
 json_t *overview_merge(const json_t *answers, uint64_t time_s);
@@ -31,6 +32,11 @@ json_t *overview_merge(const json_t *answers, uint64_t time_s);
 /* The first half of overview_get(). */
 int overview_ask(const char *socket, uint64_t spent_ms, json_t **out,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same, but it gives the nodes @wait_ms, at most a minute. */
+int overview_await(const char *socket, uint64_t wait_ms, json_t **out,
+		   struct cm_errmsg *err) CM_MUST_CHECK;
+/* Could waiting longer improve @answers? Not if a node is merely silent. Pure. */
+bool overview_has_slow_node(const json_t *answers);
 /* What happens without the nodes, PVs and @arrays of @losses, up to NULL. Pure. NULL with @err. */
 json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err);
 /* Whether the asking node has to leave the cluster. Pure. */

@@ -13,19 +13,20 @@
 #include "lib/report/overview/packing.h"
 #include "lib/report/reply.h"
 
-/* Each counts from the start of the command. The rest of the 3 s is for merging and printing. */
-#define NODES_MS	2300U	/* clvmd waits for the nodes */
-#define REPLY_MS	2550U	/* we wait for clvmd */
-#define UNPACK_MS	2700U
+/* The rest of the 3 s is for merging and printing. */
+#define NODES_MS	2300U	/* from the start of the command, clvmd waits for the nodes */
+#define REPLY_MS	250U	/* after that, we wait for clvmd */
+#define UNPACK_MS	400U
+#define UNPACK_CPU_MS	150U	/* at least, however late this process gets to run */
 #define SPENT_MAX_MS	500U	/* the nodes need the rest to report a daemon that hangs */
 
-static int survey_ask(const char *socket, uint64_t start_ms, struct reply *reply,
+static int survey_ask(const char *socket, uint64_t end_ms, uint64_t slack_ms, struct reply *reply,
 		      struct cm_errmsg *err)
 {
 	char request[48];
 
-	(void)snprintf(request, sizeof(request), "survey end_ms=%" PRIu64, start_ms + NODES_MS);
-	return reply_ask_by(reply, socket, request, start_ms + REPLY_MS, err);
+	(void)snprintf(request, sizeof(request), "survey end_ms=%" PRIu64, end_ms);
+	return reply_ask_by(reply, socket, request, end_ms + slack_ms + REPLY_MS, err);
 }
 
 static json_t *report_unpack(const struct object *node)
@@ -44,14 +45,23 @@ static json_t *report_unpack(const struct object *node)
 	return report;
 }
 
-static json_t *answer_of(const struct object *node, uint64_t end_ms)
+static uint64_t cpu_ms(void)
+{
+	struct timespec used;
+
+	(void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+	return (uint64_t)used.tv_sec * 1000 + (uint64_t)used.tv_nsec / 1000000;
+}
+
+static json_t *answer_of(const struct object *node, bool has_time)
 {
 	json_t *answer = json_object();
 
 	doc_set_number(answer, "id", object_number(node, "node"));
 	doc_set_text(answer, "name", object_get(node, "name"));
 	doc_set_text(answer, "error", object_get(node, "error"));
-	if (cm_clock_ms() < end_ms)
+	doc_set_number(answer, "age_ms", object_number(node, "age_ms"));
+	if (has_time)
 		doc_set(answer, "report", report_unpack(node));
 	else if (!*object_get(node, "error"))
 		doc_set_text(answer, "error", "late");
@@ -72,23 +82,44 @@ static json_t *failure_of(int result)
 	return answer;
 }
 
-int overview_ask(const char *socket, uint64_t spent_ms, json_t **out, struct cm_errmsg *err)
+static int answers_get(const char *socket, uint64_t end_ms, uint64_t slack_ms, json_t **out,
+		       struct cm_errmsg *err)
 {
-	uint64_t start_ms = cm_clock_ms() - MIN(spent_ms, SPENT_MAX_MS);
 	json_auto_t *answers = json_array();
 	struct reply reply = { .count = 0 };
-	int r = survey_ask(socket, start_ms, &reply, err);
+	int r = survey_ask(socket, end_ms, slack_ms, &reply, err);
+	uint64_t cpu_end_ms = cpu_ms() + UNPACK_CPU_MS;
 
+	end_ms += slack_ms + UNPACK_MS;
 	if (r || !reply.count)
 		doc_append(answers, failure_of(r));
-	else
-		for (size_t i = 0; i < reply.count; i++)
-			doc_append(answers, answer_of(&reply.object[i], start_ms + UNPACK_MS));
+	for (size_t i = 0; !r && i < reply.count; i++)
+		doc_append(answers, answer_of(&reply.object[i],
+					      cm_clock_ms() < end_ms || cpu_ms() < cpu_end_ms));
 	reply_free(&reply);
 	if (r == -EACCES)
 		return r;
 	*out = json_incref(answers);
 	return 0;
+}
+
+int overview_ask(const char *socket, uint64_t spent_ms, json_t **out, struct cm_errmsg *err)
+{
+	return answers_get(socket, cm_clock_ms() + NODES_MS - MIN(spent_ms, SPENT_MAX_MS), 0, out,
+			   err);
+}
+
+int overview_await(const char *socket, uint64_t wait_ms, json_t **out, struct cm_errmsg *err)
+{
+	return answers_get(socket, cm_clock_ms() + wait_ms, wait_ms / 8, out, err);
+}
+
+bool overview_has_slow_node(const json_t *answers)
+{
+	DOC_EACH(answer, answers)
+		if (doc_is(answer, "error", "slow") || doc_is(answer, "error", "late"))
+			return true;
+	return false;
 }
 
 int overview_get(const char *socket, uint64_t spent_ms, json_t **view, struct cm_errmsg *err)
