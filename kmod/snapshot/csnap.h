@@ -57,6 +57,7 @@ struct csnap_record {
 /* What one bio needs from one server. */
 struct csnap_request {
 	struct list_head link;
+	struct list_head write_link;	/* while it is queued; empty for a LOOKUP */
 	struct csnap_bio *owner;
 	enum csnap_record_type type;
 	u32 count;
@@ -84,8 +85,9 @@ struct csnap_store {
 	struct list_head link;
 	unsigned int users;
 
-	spinlock_t lock;		/* for these two */
+	spinlock_t lock;		/* for these three */
 	struct list_head queue;		/* requests not yet sent */
+	struct list_head writes;	/* those of them that are no LOOKUP */
 	u32 batch_count;		/* added since the queue was last empty */
 	u32 slots_used;			/* changed under the mutex */
 	atomic_t waiting;

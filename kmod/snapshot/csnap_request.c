@@ -19,6 +19,30 @@ static void send_schedule(struct csnap_store *store, enum csnap_record_type type
 		queue_delayed_work(csnap_wq, &store->batch_timeout, 1);
 }
 
+/* These three run under store->lock. */
+static void queue_add(struct csnap_store *store, struct csnap_request *request, bool is_first)
+{
+	list_add(&request->link, is_first ? &store->queue : store->queue.prev);
+	if (request->type == CSNAP_LOOKUP)
+		INIT_LIST_HEAD(&request->write_link);
+	else
+		list_add(&request->write_link, is_first ? &store->writes : store->writes.prev);
+}
+
+static void queue_remove(struct csnap_request *request)
+{
+	list_del(&request->link);
+	list_del(&request->write_link);
+}
+
+/* Failed or held reads keep their slots, but must not hide every write. */
+static struct csnap_request *queue_first(struct csnap_store *store, bool only_write)
+{
+	if (only_write)
+		return list_first_entry_or_null(&store->writes, struct csnap_request, write_link);
+	return list_first_entry_or_null(&store->queue, struct csnap_request, link);
+}
+
 void csnap_request_submit(struct csnap_store *store, struct csnap_request *request,
 			  struct csnap_bio *owner, enum csnap_record_type type)
 {
@@ -35,7 +59,7 @@ void csnap_request_submit(struct csnap_store *store, struct csnap_request *reque
 	} else if (!READ_ONCE(store->is_invalid)) {
 		atomic_inc(&owner->pending);
 		atomic_inc(&store->waiting);
-		list_add_tail(&request->link, &store->queue);
+		queue_add(store, request, false);
 		send_schedule(store, type);
 	}
 	spin_unlock_irqrestore(&store->lock, flags);
@@ -62,9 +86,12 @@ static void requests_end(struct csnap_store *store, const struct csnap_target *t
 		}
 	}
 	spin_lock_irq(&store->lock);
-	list_for_each_entry_safe(request, next, &store->queue, link)
-		if (!target || request->owner->target == target)
-			list_move_tail(&request->link, &ended);
+	list_for_each_entry_safe(request, next, &store->queue, link) {
+		if (target && request->owner->target != target)
+			continue;
+		queue_remove(request);
+		list_add_tail(&request->link, &ended);
+	}
 	spin_unlock_irq(&store->lock);
 	list_for_each_entry_safe(request, next, &ended, link) {
 		if (target)
@@ -98,21 +125,10 @@ void csnap_requests_restart(struct csnap_store *store)
 	spin_lock_irq(&store->lock);
 	while (i--)
 		if (store->window[i].request)
-			list_add(&store->window[i].request->link, &store->queue);
+			queue_add(store, store->window[i].request, true);
 	spin_unlock_irq(&store->lock);
 	memset(store->window, 0, sizeof(store->window));
 	WRITE_ONCE(store->slots_used, 0);
-}
-
-/* Under store->lock. Failed or held reads keep their slots, but must not hide every write. */
-static struct csnap_request *queue_first(struct csnap_store *store, bool only_write)
-{
-	struct csnap_request *request;
-
-	list_for_each_entry(request, &store->queue, link)
-		if (!only_write || request->type != CSNAP_LOOKUP)
-			return request;
-	return NULL;
 }
 
 /* Ends the requests that an answer to another one has made unnecessary. */
@@ -124,7 +140,7 @@ static struct csnap_request *queue_pop(struct csnap_store *store, bool only_writ
 		spin_lock_irq(&store->lock);
 		request = queue_first(store, only_write);
 		if (request)
-			list_del(&request->link);
+			queue_remove(request);
 		else
 			store->batch_count = 0;
 		spin_unlock_irq(&store->lock);

@@ -47,6 +47,7 @@ static struct csnap_store *store_create(const char *id, u32 chunk_sect, sector_t
 	spin_lock_init(&store->lock);
 	mutex_init(&store->mutex);
 	INIT_LIST_HEAD(&store->queue);
+	INIT_LIST_HEAD(&store->writes);
 	INIT_LIST_HEAD(&store->snapshots);
 	init_waitqueue_head(&store->agent_wait);
 	csnap_socket_init(store);
