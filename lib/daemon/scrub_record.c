@@ -139,11 +139,16 @@ void scrub_request_set(struct scrub_record *record, enum scrub_action action, bo
 void scrub_unreadable_note(struct scrub_record *record, uint64_t first_sect, uint64_t now_s)
 {
 	struct scrub_state *state = &record->state;
-	bool has_passed = scrub_pending(record) && state->started_id == record->request.id &&
-			  first_sect < state->done_sect;
+	bool has_begun = scrub_pending(record) && state->started_id == record->request.id;
 
-	if (state->found.unreadable_sect || (state->last.unreadable_sect && !has_passed))
+	if (state->found.unreadable_sect)
 		return;
+	if (state->last.unreadable_sect && !(has_begun && first_sect < state->done_sect)) {
+		/* The running window may have read the sector. It loses, and is repeated. */
+		if (has_begun && state->nodeid)
+			state->serial += 2;
+		return;
+	}
 	state->last.unreadable_sect = MAX(state->last.unreadable_sect, 1);
 	state->started_id = state->nodeid = 0;	/* a running scrub starts again */
 	if (state->serial)	/* 0 says that no scrub has begun */

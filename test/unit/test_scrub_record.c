@@ -159,6 +159,15 @@ static void test_unreadable_note(void)
 	scrub_unreadable_note(&record, 127, NOW_S);
 	scrub_with_legs(&record, 2, 1);
 	IS_INT(record.state.done_sect, 128, "so does one that has passed new damage in an alarm");
+
+	record.state.nodeid = record.state.serial = 1;
+	replica = record;
+	scrub_unreadable_note(&replica, 130, NOW_S);
+	scrub_advance(&record, record.state.size_sect, 0, NOW_S);
+	record.state.serial++;
+	(void)scrub_record_merge(&record, &replica);
+	OK(record.state.last.unreadable_sect && record.state.done_sect == 128,
+	   "a window that may have passed it cannot end the alarm, and is repeated");
 }
 
 static bool excuses_after(struct scrub_record *record, uint64_t unused_sect)
