@@ -478,6 +478,7 @@ static void vg_plan(struct planner *p)
 	}
 	rollbacks_end(p);
 	pvs_restore(p);
+	p->plan->only_recommits = !p->plan->first && p->in->has_torn_commit;
 	/* A rebuild can take hours, in which the PVs with the newer copy may fail. */
 	if (!p->plan->first && p->in->has_older_copy &&
 	    (p->is_rebuilding || p->in->has_torn_commit))

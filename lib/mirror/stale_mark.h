@@ -54,6 +54,7 @@ struct stale_step {
 struct stale_plan {
 	struct stale_step *first;	/* after an interruption, a new plan has the rest */
 	bool leaves_marks;
+	bool only_recommits;		/* for a torn commit */
 	const char *obstacle;		/* why a returned PV awaits the administrator, or NULL */
 	const char *lock_args;		/* of the VG; NULL if it is not shared */
 	void *mem;

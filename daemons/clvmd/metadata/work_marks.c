@@ -14,6 +14,7 @@
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/vg_devices.h"
+#include "lib/device/pv_mark.h"
 #include "lib/edit/marks_edit.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
@@ -45,6 +46,24 @@ static void losses_read(const struct mir *mir, struct rollback *rollback)
 		return;
 	leg_view_read(mir, &view);
 	rollback->legs |= leg_view_markable(mir, &view, legs, rollback->legs | view.unreadable);
+}
+
+/* One more missed commit would leave the PV too far behind to count as torn. */
+static int older_pvs_check(const struct metadata_view *view, struct cm_errmsg *err)
+{
+	for (uint32_t i = 0; i < view->copies.count; i++) {
+		const struct metadata_copy *copy = &view->copies.copy[i];
+		int r;
+
+		if (!copy->text || copy->seqno == view->newest->seqno)
+			continue;
+		r = pv_mark_write(copy->path, pv_key(copy->uuid), 0);
+		if (r && r != -EOPNOTSUPP) {
+			cm_err_set(err, "%s has missed a commit, and rejects writes", copy->path);
+			return r;
+		}
+	}
+	return 0;
 }
 
 static int plan_from_text(const struct work *w, const char *text, bool may_hide,
@@ -82,6 +101,8 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 				     w->force ? leg_view_absent : leg_view_unvouched,
 			.running = running.mirror, .running_count = running.count }, plan, err);
 	}
+	if (!r && plan->only_recommits)
+		r = older_pvs_check(&view, err);
 	metadata_view_close(&view);
 	vgtext_pvs_free(committed);
 	free(on_disk);
