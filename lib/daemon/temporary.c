@@ -55,6 +55,12 @@ int temporary_activate_leased(const char *vg, const char *lv, const char *dm_uui
 	return r;
 }
 
+int temporary_activate_sole(const char *vg, const char *lv, const char *dm_uuid,
+			    struct cm_errmsg *err)
+{
+	return request_send("activate sole=1", vg, lv, dm_uuid, err);
+}
+
 int temporary_activate_for_change(const char *vg, const char *lv, struct cm_errmsg *err)
 {
 	return request_send("activate access=rw activation_mode=degraded", vg, lv, "", err);

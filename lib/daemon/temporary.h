@@ -22,6 +22,9 @@ int temporary_activate(const char *vg, const char *lv, const char *dm_uuid,
 /* The same with a temporary_lease(); *@lease is -1 if there is no temporary activation. */
 int temporary_activate_leased(const char *vg, const char *lv, const char *dm_uuid, int *lease,
 			      struct cm_errmsg *err) CM_MUST_CHECK;
+/* -EALREADY if another node runs it. */
+int temporary_activate_sole(const char *vg, const char *lv, const char *dm_uuid,
+			    struct cm_errmsg *err) CM_MUST_CHECK;
 /* Whatever the activation lists and the activation mode of this node say. */
 int temporary_activate_for_change(const char *vg, const char *lv,
 				  struct cm_errmsg *err) CM_MUST_CHECK;

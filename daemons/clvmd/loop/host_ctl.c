@@ -308,6 +308,7 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 	struct cm_errmsg err;
 	int r = ask_fill(req, &ask, &err);
 
+	ask.is_quiet = ask.is_sole = is_set(req, "sole");
 	if (!r && verb == CVW_CHANGE) {
 		ask.flags = CVW_F_ALL | (is_set(req, "firstlost") ? CVW_F_FIRST_LOST : 0);
 		ask.change = change_read(h, req, &err);

@@ -35,6 +35,7 @@ static void answer(struct host *h, uint64_t op, uint8_t type, int code, const ch
 static int check_node(struct host *h, const struct cvw_msg *msg, struct cm_errmsg *err)
 {
 	const struct mirror *m = host_mirror_find(h, msg->dm_uuid);
+	const struct op *own = op_find(h, msg->op);
 
 	if (*h->refused && !msg->target) {
 		cm_err_set(err, "%s", h->refused);
@@ -49,6 +50,11 @@ static int check_node(struct host *h, const struct cvw_msg *msg, struct cm_errms
 	}
 	if (msg->verb != CVW_ACTIVATE)
 		return 0;
+	/* Under the operation's lock, so that only one of several nodes passes. */
+	if (own && own->is_sole && m && m->node_count) {
+		cm_err_set(err, "another node runs %s/%s", msg->vg, msg->lv);
+		return -EALREADY;
+	}
 	if (!host_is_quorate(h)) {
 		cm_err_set(err, "no quorum: start more nodes of the cluster");
 		return CM_E_CLU_NO_QUORUM;

@@ -14,6 +14,7 @@
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/vg_devices.h"
+#include "lib/device/pv_binding.h"
 #include "lib/device/pv_mark.h"
 #include "lib/edit/marks_edit.h"
 #include "lib/lvm/lvm_cmd.h"

@@ -65,6 +65,9 @@ struct mir *mirror_load(const struct model_lv *lv);
 uint64_t leg_next_to_compare(const struct model_lv *lv, const struct mir *mir, uint32_t nr,
 			     uint64_t from);
 
+/* jobs_vg.c: adds the PVs of @vg that do not hang. 0 or -ENOMEM. */
+int copies_add_all(struct metadata_copies *copies, const struct model_vg *vg) CM_MUST_CHECK;
+
 /* jobs_vg.c: finds @lv by its own UUID, whatever its name is. Returns as mir_any_from_text(). */
 int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, struct mir **mir,
 		struct cm_errmsg *err) CM_MUST_CHECK;

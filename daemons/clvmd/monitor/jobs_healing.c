@@ -18,6 +18,7 @@
 #include "lib/daemon/temporary.h"
 #include "lib/device/dmdev.h"
 #include "lib/metadata/metadata_copies.h"
+#include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/short_lun.h"
 #include "lib/mirror/sub_read.h"
@@ -131,6 +132,31 @@ static const struct model_lv *top_of(const struct model *model, const struct mod
 	return (*lv->listing.origin ? model_lv_find(model, lv->listing.origin) : NULL) ?: lv;
 }
 
+/* Another node may have healed it since this one last read the metadata. */
+static bool is_healed(const struct model_lv *lv)
+{
+	struct metadata_copies copies = { .vg_name = lv->vg->name, .vg_uuid = lv->vg->uuid };
+	const struct metadata_copy *newest;
+	struct lv_listing listing = { .is_synced = false };
+	json_auto_t *inventory = json_object();
+	struct dm_config_tree *tree = NULL;
+	struct cm_errmsg ignored;
+	struct mir *mir = NULL;
+
+	if (!copies_add_all(&copies, lv->vg))
+		(void)metadata_copies_read(&copies);
+	newest = metadata_copies_newest(&copies);
+	tree = newest ? metadata_parse(newest->text) : NULL;
+	if (tree && !mirror_find(lv, tree, &mir, &ignored) && !stale_legs_marked(mir) &&
+	    !mir->merging)
+		inventory_add_log(inventory, NULL, mir, lv, &copies, &listing);
+	mir_free(mir);
+	if (tree)
+		dm_config_destroy(tree);
+	metadata_copies_free(&copies);
+	return listing.is_synced;
+}
+
 int job_heal(struct job_run *run)
 {
 	const struct model_lv *lv = top_of(run->model, run->lv);
@@ -146,9 +172,11 @@ int job_heal(struct job_run *run)
 	/* A command may just have deactivated it on another node, in order to remove it. */
 	if (run->job->result == JOB_DEFERRED)
 		(void)poll(NULL, 0, SECOND_LOOK_MS);
-	if (!heal_may_begin() || may_be_shared(lv->dm_uuid, NULL))
+	if (is_healed(run->lv) || !heal_may_begin())
 		return JOB_DEFERRED;
-	r = temporary_activate(lv->vg->name, lv->listing.name, lv->dm_uuid, &err);
+	r = temporary_activate_sole(lv->vg->name, lv->listing.name, lv->dm_uuid, &err);
+	if (r == -EALREADY)
+		return JOB_DEFERRED;
 	if (r)
 		cm_err_set(&run->note, "%s/%s: cannot synchronize its legs on this node: %s",
 			   lv->vg->name, lv->listing.name, err.text);

@@ -35,17 +35,9 @@ static int entry_compare(const void *one, const void *other)
 
 static int vg_open(const struct model_vg *from, struct scrub_vg *vg, struct cm_errmsg *err)
 {
-	const struct model_pv *pv;
-	char path[PV_PATH_BYTES];
-
 	vg->copies = (struct metadata_copies){ .vg_name = from->name, .vg_uuid = from->uuid };
-	dm_list_iterate_items(pv, &from->pvs) {
-		pv_path(pv, path);
-		if (*pv->uuid && !pv->sum.is_hung &&
-		    metadata_copies_add(&vg->copies, pv->uuid, path))
-			return -ENOMEM;
-	}
-	return scrub_replicas_sync(from->name, &vg->nodes, err);
+	return copies_add_all(&vg->copies, from) ?:
+	       scrub_replicas_sync(from->name, &vg->nodes, err);
 }
 
 static void wait_explain(const struct model_lv *lv, int r, const struct cm_errmsg *err)

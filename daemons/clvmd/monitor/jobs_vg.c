@@ -108,6 +108,19 @@ int job_search(struct job_run *run)
 
 /* ---- the metadata, straight from the PVs ---- */
 
+int copies_add_all(struct metadata_copies *copies, const struct model_vg *vg)
+{
+	const struct model_pv *pv;
+	char path[PV_PATH_BYTES];
+
+	dm_list_iterate_items(pv, &vg->pvs) {
+		pv_path(pv, path);
+		if (*pv->uuid && !pv->sum.is_hung && metadata_copies_add(copies, pv->uuid, path))
+			return -ENOMEM;
+	}
+	return 0;
+}
+
 int mirror_find(const struct model_lv *lv, const struct dm_config_tree *tree, struct mir **mir,
 		struct cm_errmsg *err)
 {
@@ -377,10 +390,9 @@ int job_metadata(struct job_run *run)
 		pv_path(pv, path);
 		if (*pv->uuid)
 			pv_link_set(pv_number(pv->uuid), path);
-		if (*pv->uuid && !pv->sum.is_hung &&
-		    metadata_copies_add(&view.copies, pv->uuid, path))
-			return -ENOMEM;
 	}
+	if (copies_add_all(&view.copies, vg))
+		return -ENOMEM;
 	(void)metadata_view_refresh(&view);
 	fact.copies.newest_stamp = view.newest ? view.newest->stamp : 0;
 	fact.copies.are_in_doubt = !view.newest || view.has_other_pvs || view.fork ||

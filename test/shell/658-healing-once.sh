@@ -1,0 +1,38 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# After an outage, each inactive mirror is healed by one node only, and a PV that has missed a
+# commit gets it as soon as it accepts writes again.
+# long
+# subjects: arrays metadata
+# rig: pair-arrays --module all
+. "$RIG_SRC/test/shell/lib/outage.sh"
+count=12
+
+seqno_on() {
+	on 1 pvck --dump metadata "/dev/mapper/$1" | awk '$1 == "seqno" { print $3; exit }'
+}
+pvs_agree() { [ "$(seqno_on a)" = "$(seqno_on b)" ]; }
+all_are_marked() { [ "$(on 1 lvs -o lv_tags vg 2>&1 | grep -c cmirror_stale)" = $count ]; }
+activations() { cat "$RIG_DIR"/log/syslog-[12] | grep -c 'vg/once.*activated until' || :; }
+refusals() { cat "$RIG_DIR"/log/syslog-[12] | grep -E 'rejects writes|committed again'; }
+
+arrays_vg a b
+
+echo '== a PV rejects a commit, and would reject the next'
+array_refuse_writes b
+on 1 vgck --updatemetadata vg || :
+fails pvs_agree
+wait_for 60 'an attempt to commit again' refusals
+array_restore b
+wait_for 30 'the same metadata on both PVs' pvs_agree
+
+echo '== healing'
+on 1 "for i in \$(seq $count); do lvcreate -qq -y -m1 --nosync -L 4M -n once\$i vg || exit; done"
+array_fail b
+wait_for 90 'the stale marks' all_are_marked
+on 1 vgchange -qq -an vg
+array_restore b
+wait_for 200 'the end of the healing' metadata_is_clean
+wait_for 60 'the last deactivation' on_all '! ls /dev/vg 2> /dev/null'
+[ "$(activations)" = $count ] || die "$(activations) activations for $count mirrors"
+arrays_remove
