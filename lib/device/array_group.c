@@ -41,6 +41,11 @@ bool array_ids_overlap(const char *ids, const char *others)
 	return is_shared(ids, others, true);
 }
 
+bool array_ids_match(const char *ids, const char *others)
+{
+	return is_shared(ids, others, false);
+}
+
 static void groups_join(struct array_member *member, size_t count, bool by_address)
 {
 	for (size_t i = 0; i < count; i++) {

@@ -25,6 +25,8 @@ struct array_ids array_ids_of(const char *device);
 
 bool array_ids_hold(const char *ids, const char *id, size_t id_len);
 bool array_ids_overlap(const char *ids, const char *others);
+/* The same, but a common network address does not count. */
+bool array_ids_match(const char *ids, const char *others);
 
 enum array_basis {
 	ARRAY_UNKNOWN,	/* the LUN names no array */

@@ -510,6 +510,13 @@ static void test_reported_arrays(void)
 	set_all("vgs.V.pvs.A", "{'ids':'iscsi:a address:1 '}");
 	set_all("vgs.V.pvs.B", "{'ids':'iscsi:b address:1 '}");
 	verdict("ok", "declared domains win");
+	set_all("vgs.V.pvs.B", "{'ids':'iscsi:a address:1 '}");
+	verdict("warning legs-share-array", "but not over one target");
+	set_all("vgs.V", "{'accepted':{'m0':{'legs-share-array':1}}}");
+	verdict("ok", "unless that is accepted, as for a gateway");
+	shows("mirrors.0.risks", "{'legs-share-array':'accepted'}");
+	set_all("vgs.V", "{'accepted':null}");
+	set_all("vgs.V.pvs.B", "{'ids':'iscsi:b address:1 '}");
 	set_all("vgs.V", "{'domains':{'east':1, 'West':1}}");
 	set_all("vgs.V.pvs.B", "{'domain':null}");
 	verdict("warning domain-unused domain-missing legs-share-array", "a misspelled one");

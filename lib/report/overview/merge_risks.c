@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/device/array_id.h"
 #include "lib/report/overview/forecast.h"
 
 #define LVS_LISTED	20U
@@ -56,23 +57,30 @@ static json_t *risk_report(struct review *r, size_t nr, enum finding_id id, enum
 				       advice.text).text);
 }
 
+/* Enters it in the LV's risks. */
+static bool risk_is_accepted(const struct forecast_lv *lv, enum finding_id id)
+{
+	bool is_accepted = doc_get(vg_lists(lv, "accepted"), finding_kind(id));
+
+	doc_set_text(doc_child(lv->entry, "risks"), finding_kind(id),
+		     is_accepted ? "accepted" : "open");
+	return is_accepted;
+}
+
 /* NULL if it is accepted, or already a violation of the policy. */
 static json_t *layout_report(struct review *r, size_t nr, enum cause cause)
 {
 	const struct forecast_lv *lv = &r->forecast.lv[nr];
 	enum finding_id id = risks[cause].id ?: FINDING_NOT_REDUNDANT;
 	const json_t *kinds = doc_get(r->troubled, lv->name);
-	bool is_accepted;
 
 	if (cause == CAUSE_NO_COPY && !r->forecast.cluster.lv[nr].is_mirror)
 		id = FINDING_STORE_AT_RISK;
 	else if (cause == CAUSE_NO_COPY && doc_flag(lv->listed, "one_pv"))
 		id = FINDING_LEGS_SHARE_PV;
-	is_accepted = doc_get(vg_lists(lv, "accepted"), finding_kind(id));
-	doc_set_text(doc_child(lv->entry, "risks"), finding_kind(id),
-		     is_accepted ? "accepted" : "open");
-	if (is_accepted || (doc_get(kinds, finding_kind(FINDING_POLICY)) &&
-			    (id == FINDING_LOG_AT_RISK || id == FINDING_LEGS_SHARE_ARRAY)))
+	if (risk_is_accepted(lv, id) ||
+	    (doc_get(kinds, finding_kind(FINDING_POLICY)) &&
+	     (id == FINDING_LOG_AT_RISK || id == FINDING_LEGS_SHARE_ARRAY)))
 		return NULL;
 	return risk_report(r, nr, id, cause);
 }
@@ -91,6 +99,50 @@ static void layouts_judge(struct review *r, const json_t *array)
 				problem_add(layout_report(r, nr, cause), "arrays",
 					    doc_text(array, "name"));
 	}
+}
+
+static const char *ids_of(const struct review *r, const json_t *pv)
+{
+	return doc_text(r->merge->pv_ids, doc_string(pv));
+}
+
+static bool all_legs_report(const struct review *r, const json_t *legs, const char *ids)
+{
+	size_t count = 0;
+
+	DOC_EACH(leg, legs) {
+		bool reports = false;
+
+		if (doc_is(leg, "role", "log") || doc_is(leg, "role", "move"))
+			continue;
+		DOC_EACH(pv, doc_get(leg, "pvs"))
+			reports |= array_ids_match(ids, ids_of(r, pv));
+		if (!reports)
+			return false;
+		count++;
+	}
+	return count > 1;
+}
+
+/* The forecast believes the declared domains. Only the administrator can tell a gateway. */
+static void declaration_judge(struct review *r, size_t nr)
+{
+	const struct forecast_lv *lv = &r->forecast.lv[nr];
+	const json_t *legs = doc_get(lv->entry, "legs");
+	bool is_shared = false;
+
+	if (r->seen[nr] & CAUSE_BIT(NO_COPY))
+		return;
+	DOC_EACH(pv, doc_get(json_array_get(legs, 0), "pvs"))
+		is_shared |= all_legs_report(r, legs, ids_of(r, pv));
+	if (!is_shared)
+		return;
+	r->seen[nr] |= CAUSE_BIT(NO_COPY);
+	if (!risk_is_accepted(lv, FINDING_LEGS_SHARE_ARRAY))
+		problem_of_lv(r->merge, FINDING_LEGS_SHARE_ARRAY, lv->name,
+			      "the legs are in different domains, but report the same array",
+			      "correct the domains with cmirrorctl domain; if a gateway stands for "
+			      "several arrays, run cmirrorctl accept-risk");
 }
 
 /* Whatever else keeps a mirror from surviving, health is not OK. */
@@ -141,8 +193,10 @@ size_t merge_risks(struct merge *merge)
 	DOC_EACH_MEMBER(array, merge->arrays)
 		states_judge(&r, array);
 	starts_judge(&r);
-	for (size_t nr = 0; nr < r.forecast.cluster.lv_count; nr++)
+	for (size_t nr = 0; nr < r.forecast.cluster.lv_count; nr++) {
+		declaration_judge(&r, nr);
 		unprotected += r.seen[nr] != 0;
+	}
 	free(r.seen);
 	forecast_close(&r.forecast);
 	return unprotected;
