@@ -4,9 +4,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
+
+#include "base/sysfs.h"
+
+#define STAT_STARTTIME 22	/* proc(5) */
 
 static int pid_write(int fd);
 
@@ -82,4 +88,31 @@ static int pid_write(int fd)
 	if (done < 0)
 		return -errno;
 	return done == len ? 0 : -ENOSPC;
+}
+
+uint64_t process_age_ms(pid_t pid)
+{
+	char line[512];
+	const char *field;
+	struct timespec now;
+
+	(void)cm_sysfs_line(line, sizeof(line), "/proc/%d/stat", (int)pid);
+	field = strrchr(line, ')');
+	for (int nr = 2; field && nr < STAT_STARTTIME; nr++)
+		field = strchr(field + 1, ' ');
+	if (!field || clock_gettime(CLOCK_BOOTTIME, &now))
+		return 0;
+	return (uint64_t)(now.tv_sec * 1000LL + now.tv_nsec / 1000000 -
+			  strtoll(field, NULL, 10) * 1000 / sysconf(_SC_CLK_TCK));
+}
+
+/* The pidfile's time is too early if the clock was behind then, as after a dead battery. */
+bool pidfile_predates(const char *path, time_t changed_s)
+{
+	time_t now_s = time(NULL);
+	pid_t pid = pidfile_holder(path);
+	struct stat started;
+
+	return pid > 0 && !stat(path, &started) && started.st_mtime < changed_s &&
+	       changed_s <= now_s && now_s - (time_t)(process_age_ms(pid) / 1000) <= changed_s + 1;
 }

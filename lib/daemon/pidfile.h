@@ -8,6 +8,8 @@
 #ifndef CM_DAEMON_PIDFILE_H
 #define CM_DAEMON_PIDFILE_H
 
+#include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 #include "base/assert.h"
@@ -28,5 +30,10 @@ void pidfile_unlock(const char *path, int fd);
 /* Pid of the process that holds the lock, 0 = nobody (or no file). Never in the process that holds
  * it: closing any fd of the file would drop its lock. */
 pid_t pidfile_holder(const char *path);
+
+/* 0 if it is unknown. Setting the clock does not change it. */
+uint64_t process_age_ms(pid_t pid);
+/* Did the holder of @path start before a file's time @changed_s? Also after a step of the clock. */
+bool pidfile_predates(const char *path, time_t changed_s);
 
 #endif

@@ -387,8 +387,7 @@ enum leg_refusal legs_first_generation(const struct leg_set *set,
 	learn_from_log(set, facts, choice);
 	if (!legs_can_lose(set, states, choice->lost))
 		return LEG_REFUSAL_STALE;
-	for_each_leg(nr, states->gen ? choice->added : states->live)
-		states->since_s[nr] = facts->time_s;
+	legs_date(states, states->gen ? choice->added : states->live, facts->time_s);
 	if (!lost)
 		change.op = WIRE_LEG_TICK;
 	(void)legs_apply(set, states, &change);

@@ -94,6 +94,13 @@ static void transit(struct leg_states *states, enum wire_leg_op op, uint32_t leg
 	}
 }
 
+void legs_date(struct leg_states *states, uint32_t legs, uint64_t time_s)
+{
+	for (uint32_t nr = 0; legs && nr < LEGS_MAX; nr++)
+		if ((legs & leg_bit(nr)) || states->since_s[nr] > time_s)
+			states->since_s[nr] = time_s;
+}
+
 bool legs_apply(const struct leg_set *set, struct leg_states *states,
 		const struct wire_leg_change *change)
 {
@@ -107,8 +114,7 @@ bool legs_apply(const struct leg_set *set, struct leg_states *states,
 		states->untracked |= ~states->live;
 	states->untracked &= set->images;
 	if (change->op != WIRE_LEG_REBUILD)
-		for_each_leg(nr, legs)
-			states->since_s[nr] = change->time_s;
+		legs_date(states, legs, change->time_s);
 	states->gen++;
 	return true;
 }

@@ -25,6 +25,11 @@ static inline uint32_t legs_rebuilding(const struct leg_states *states)
 bool legs_can_lose(const struct leg_set *set, const struct leg_states *states, uint32_t legs);
 /* The legs that a FAIL of @legs would drop. */
 uint32_t legs_failing(const struct leg_set *set, const struct leg_states *states, uint32_t legs);
+/*
+ * Sets since_s of @legs. No other leg keeps a later time: the admission rule relies on the order,
+ * and the clocks of the nodes can differ.
+ */
+void legs_date(struct leg_states *states, uint32_t legs, uint64_t time_s);
 /* Returns whether @change had an effect, and so began a generation. */
 bool legs_apply(const struct leg_set *set, struct leg_states *states,
 		const struct wire_leg_change *change);

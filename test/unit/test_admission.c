@@ -158,8 +158,22 @@ static const struct {
 	{ "a node has missed the last version", 2, { { 6, 2, 0 }, { 7, 3, 7 } } },
 };
 
+/* A mark on a leg that became current after the unseen one's last change counts as outdated. */
+static void test_clocks(void)
+{
+	const struct leg_set set = { .count = 2, .images = 3, .logs = 3 };
+	struct leg_states states = { .gen = 5, .live = 3, .current = 3, .committed = 3,
+				     .since_s = { 900, 100 } };
+
+	OK(legs_apply(&set, &states,
+		      &(struct wire_leg_change){ .op = WIRE_LEG_FAIL, .legs = 2, .time_s = 200 }) &&
+	   states.since_s[0] <= states.since_s[1],
+	   "a change by a clock that was ahead does not look later than the next one");
+}
+
 int main(void)
 {
+	test_clocks();
 	const struct metadata_evidence visible = { .seqno = 5, .content = 1, .layout = 7 };
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(starts); i++)

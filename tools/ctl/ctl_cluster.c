@@ -11,11 +11,11 @@
 #include <unistd.h>
 
 #include "lib/daemon/paths.h"
+#include "lib/daemon/pidfile.h"
 
 #define ARRAYS_SHOWN	6U
 #define LVS_SHOWN	3U
 #define NAMES_SHOWN	4U
-#define STAT_STARTTIME	22
 #define SLOW_NODES_MS	6000U	/* within the usual plugin timeout of 10 s */
 #define NICE		(-10)	/* as the workers that make the reports */
 
@@ -263,27 +263,11 @@ void print_cluster(const struct screen *screen, const json_t *view, bool shows_a
 	}
 }
 
-/* On a busy node, loading the program takes a noticeable time. proc(5) has the fields. */
-static uint64_t process_age_ms(void)
-{
-	char line[512];
-	const char *field;
-	struct timespec now;
-
-	report_sysfs_line(line, sizeof(line), "/proc/self/stat");
-	field = strrchr(line, ')');
-	for (int nr = 2; field && nr < STAT_STARTTIME; nr++)
-		field = strchr(field + 1, ' ');
-	if (!field || clock_gettime(CLOCK_BOOTTIME, &now))
-		return 0;
-	return (uint64_t)(now.tv_sec * 1000LL + now.tv_nsec / 1000000 -
-			  strtoll(field, NULL, 10) * 1000 / sysconf(_SC_CLK_TCK));
-}
-
 int cluster_ask(json_t **answers, struct cm_errmsg *err)
 {
 	(void)setpriority(PRIO_PROCESS, 0, NICE);
-	return overview_ask(CLVMD_SOCKET, process_age_ms(), answers, err);
+	/* On a busy node, loading the program takes a noticeable time. */
+	return overview_ask(CLVMD_SOCKET, process_age_ms(getpid()), answers, err);
 }
 
 int cluster_view_get(json_t **view, struct cm_errmsg *err)

@@ -161,9 +161,9 @@ int look_lockspaces(FILE *out)
 /* A daemon writes its pidfile when it starts, and never again. */
 static void newer_print(FILE *out, const char *daemon, const char *pidfile)
 {
-	struct stat conf, start;
+	struct stat conf;
 
-	if (!stat(CM_CONF_FILE, &conf) && !stat(pidfile, &start) && conf.st_mtime > start.st_mtime)
+	if (!stat(CM_CONF_FILE, &conf) && pidfile_predates(pidfile, conf.st_mtime))
 		fprintf(out, "\nis_newer=%s\n", daemon);
 }
 

@@ -31,7 +31,7 @@ static void lv_read(struct observer *observer, struct model_lv *lv)
 	lv->has_reload_marker = record_reload_is_due(lv->dm_uuid, &error);
 	lv->has_reload_error = lv->has_reload_marker && *error.text;
 	lv->is_temporary = temporary_mark_get(lv->dm_uuid);
-	lv->is_frozen = fs_is_frozen(lv->dm_uuid);
+	lv->frozen_ms = fs_is_frozen(lv->dm_uuid) ? lv->frozen_ms ?: observer->now_ms : 0;
 	lv->is_origin = stack_exists(lv->dm_uuid);
 	if (lv->is_origin)
 		stack_list(lv->dm_uuid, &snapshots);

@@ -12,6 +12,7 @@
 #include <sys/sysmacros.h>
 
 #include "base/capacity.h"
+#include "base/clock.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/monitor/observe.h"
@@ -109,6 +110,12 @@ static void line_sample(char *line, uint64_t now_ms)
 					   field[WRITE_MS] + field[DISCARD_MS]);
 }
 
+static bool stays_frozen(const struct model_lv *lv)
+{
+	return lv->frozen_ms && cm_clock_ms() > lv->frozen_ms + IO_STALL_MS &&
+	       fs_is_frozen(lv->dm_uuid);
+}
+
 void stalls_sample(struct observer *observer)
 {
 	uint32_t turn = observer->ticks, idle_ticks = period_scaled(observer, IDLE_TICKS);
@@ -119,7 +126,7 @@ void stalls_sample(struct observer *observer)
 	FILE *file;
 
 	dm_list_iterate_items(lv, &observer->model->lvs) {
-		has_stall |= lv->is_frozen && fs_is_frozen_for(lv->dm_uuid, IO_STALL_MS);
+		has_stall |= stays_frozen(lv);
 		if (++turn % (lv->is_changing || lv->has_reload_marker ? IDLE_TICKS : idle_ticks) ||
 		    !(lv_may_have_devices(lv) || lv->store.seen_ms))
 			continue;
@@ -347,7 +354,7 @@ static void stalls_raise(struct search *search)
 			slaves_each(busy[i].name, origin_raise, search);
 	/* A frozen file system stops its writers before they reach a device. */
 	dm_list_iterate_items(lv, &search->model->lvs)
-		if (lv->is_frozen && fs_is_frozen_for(lv->dm_uuid, IO_STALL_MS))
+		if (stays_frozen(lv))
 			held_raise(search, lv->dm_uuid, "the file system is frozen for a snapshot");
 }
 

@@ -132,7 +132,8 @@ struct model_lv {
 	/* From the files of record.h */
 	struct record record;		/* phase 0 = none */
 	uint64_t generation, changed_ms;
-	bool is_changing, is_origin, is_frozen, is_lock_outdated;
+	bool is_changing, is_origin, is_lock_outdated;
+	uint64_t frozen_ms;		/* since when a change freezes its file system, or 0 */
 	bool has_reload_marker, has_reload_error;
 	bool is_temporary;		/* lib/daemon/temporary.h */
 	uint32_t snapshot_count;

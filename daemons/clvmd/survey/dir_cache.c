@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* dir_cache.c - reads one file in place of one for each mirror. */
 #include <dirent.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
 
@@ -36,7 +37,7 @@ json_t *dir_cache_load(const char *dir, const char *cache, json_t *(*load)(const
 		doc_set_number(kept, "changed_ns", changed_ns);
 		doc_set_text(kept, "version", CM_VERSION);
 		doc_set(kept, "files", dir_load(dir, load));
-		if (now_s >= st.st_ctime + SETTLE_S)
+		if (llabs(now_s - st.st_ctime) >= SETTLE_S)
 			(void)doc_save(kept, cache, FILE_CACHED);
 	}
 	return json_incref(doc_get(kept, "files"));

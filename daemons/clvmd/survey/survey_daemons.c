@@ -229,12 +229,11 @@ static void recovery_report(void *doc, const char *vg)
 /* See scripts/hooks/defer-restarts. clvmd has no right to read another daemon's /proc/PID/exe. */
 static void restart_report(json_t *doc, const char *name, const char *pidfile)
 {
-	struct stat program, started;
+	struct stat program;
 	char path[64];
 
 	(void)snprintf(path, sizeof(path), "/usr/sbin/%s", name);
-	if (pidfile_holder(pidfile) && !stat(path, &program) && !stat(pidfile, &started) &&
-	    program.st_ctime > started.st_mtime)
+	if (!stat(path, &program) && pidfile_predates(pidfile, program.st_ctime))
 		survey_finding(doc, FINDING_RESTART_PENDING, NULL,
 			       "%s has been upgraded, and still runs its old version", name);
 }

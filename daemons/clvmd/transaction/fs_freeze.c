@@ -292,14 +292,6 @@ bool fs_is_frozen(const char *dm_uuid)
 	return !access(record_path(dm_uuid, SUFFIX).text, F_OK);
 }
 
-bool fs_is_frozen_for(const char *dm_uuid, unsigned int ms)
-{
-	struct stat marker;
-
-	return !stat(record_path(dm_uuid, SUFFIX).text, &marker) &&
-	       time(NULL) - marker.st_mtime > (time_t)(ms / 1000);
-}
-
 void fs_thaw_abandoned(void)
 {
 	glob_t markers;

@@ -31,8 +31,7 @@ int fs_flush(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 void fs_thaw(const char *dm_uuid);
 /* Likewise for every freeze whose process was killed. */
 void fs_thaw_abandoned(void);
-/* Has a change kept the file system frozen for more than @ms? Reads only /run. */
-bool fs_is_frozen_for(const char *dm_uuid, unsigned int ms);
+/* By a change. Reads only /run. */
 bool fs_is_frozen(const char *dm_uuid);
 
 #endif

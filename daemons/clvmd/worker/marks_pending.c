@@ -158,7 +158,7 @@ void marks_notice_commit(const char *vg, const char *vg_uuid, const char *text)
 		return;
 	if (metadata_has_missing_pv(text))
 		pending_add(vg);
-	else if (time(NULL) - note.st_mtime > COMMAND_S)
+	else if (llabs(time(NULL) - note.st_mtime) > COMMAND_S)
 		(void)unlink(flags_note_path(vg_uuid));
 }
 

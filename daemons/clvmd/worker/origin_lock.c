@@ -3,10 +3,10 @@
 #include "daemons/clvmd/worker/origin_lock.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <utime.h>
 
 #include "base/clock.h"
 #include "lib/locking/lvmlockd.h"
@@ -68,8 +68,19 @@ static bool should_retry(int r, uint64_t end_ms)
 	return true;
 }
 
+/* Names the running lvmlockd, as the marker's time. Only equality counts: the clock can be set. */
+static struct timespec daemon_stamp(void)
+{
+	struct stat socket;
+
+	if (stat(LVMLOCKD_SOCKET, &socket))
+		return (struct timespec){ 0, 0 };
+	return (struct timespec){ socket.st_mtim.tv_sec + 1, socket.st_mtim.tv_nsec };
+}
+
 static int acquire(const struct lock *lock, uint64_t end_ms, struct cm_errmsg *err)
 {
+	const struct timespec times[2] = { { .tv_nsec = UTIME_OMIT }, daemon_stamp() };
 	int r;
 
 	if (mknod(lock->marker.text, S_IFREG | 0600, 0) && errno != EEXIST)
@@ -85,16 +96,17 @@ static int acquire(const struct lock *lock, uint64_t end_ms, struct cm_errmsg *e
 		r = mode_take(lock, VG_LOCKSPACE_CW, err);
 	while (should_retry(r, end_ms));
 	if (!r)
-		(void)utime(lock->marker.text, NULL);
+		(void)utimensat(AT_FDCWD, lock->marker.text, times, 0);
 	return r;
 }
 
 bool origin_lock_is_outdated(const struct record *record)
 {
-	struct stat marker, socket;
+	struct timespec stamp = daemon_stamp();
+	struct stat marker;
 
-	return !stat(record_path(record->dm_uuid, MARKER).text, &marker) &&
-	       !stat(LVMLOCKD_SOCKET, &socket) && socket.st_mtime >= marker.st_mtime;
+	return stamp.tv_sec && !stat(record_path(record->dm_uuid, MARKER).text, &marker) &&
+	       (marker.st_mtim.tv_sec != stamp.tv_sec || marker.st_mtim.tv_nsec != stamp.tv_nsec);
 }
 
 /* Each step keeps a mode that excludes another node's exclusive lock. */
