@@ -168,7 +168,7 @@ static void mount_add(struct steps *steps, host_set hosts, const char *lv, const
 				       at) });
 }
 
-/* New journals get the size of the first, not the 128 MiB that gfs2_jadd would take. */
+/* New journals get the size of the first, but gfs2_jadd makes none below 32 MiB. */
 static void journals_add(struct steps *steps, host_set host, const char *at)
 {
 	unsigned int count = steps->layout->node_count;
@@ -178,7 +178,8 @@ static void journals_add(struct steps *steps, host_set host, const char *at)
 		.command = text_printf(
 			"d=$(mktemp -d); mount -t gfs2meta %s $d; "
 			"set -- $(stat -c %%s $d/jindex/journal*); umount $d; rmdir $d; "
-			"[ $# -ge %u ] || gfs2_jadd -j $((%u - $#)) -J $(($1 >> 20)) %s",
+			"mib=$(($1 >> 20)); [ $mib -ge 32 ] || mib=32; "
+			"[ $# -ge %u ] || gfs2_jadd -j $((%u - $#)) -J $mib %s",
 			at, count, count, at) });
 }
 
