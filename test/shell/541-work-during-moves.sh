@@ -61,8 +61,8 @@ for mirrors in 1 0; do
 
 	echo '== a delayed merge'
 	on 2 lvchange -aln vg/data
-	on 1 "lvchange -aey vg/data && lvcreate -s -m1 -L4M -n snap vg/data"
-	[ $mirrors = 1 ] || on 1 lvconvert -y -m0 vg/snap
+	[ $mirrors = 1 ] || on 1 lvconvert -y -i1 --type mirror -m1 vg/data	# so clvmd runs it
+	on 1 "lvchange -aey vg/data && lvcreate -s -m$mirrors -L4M -n snap vg/data"
 	on 1 'exec 3< /dev/vg/data; lvconvert --merge vg/snap 3<&-; exit $?'
 	on 1 lvextend -L8M vg/snap
 	fill 1 data spoiled
