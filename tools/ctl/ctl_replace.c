@@ -430,16 +430,47 @@ static bool can_move(const struct replacement *job, const struct mir *mir)
 	return mir->move || !leg_view_down(&view) || !needs_new_leg(job, mir);
 }
 
+/* A snapshot or LV that is created meanwhile can get one leg on an old PV, and one on a new. */
+static bool has_leg_only_on_new(const struct replacement *job, const struct mir *mir)
+{
+	for_each_leg(nr, mir->is_plain ? 0 : mir_real_legs(mir)) {
+		bool is_on_new = false, is_on_old = false;
+
+		INVENTORY_EACH(pv, job->inventory.pvs) {
+			is_on_new |= pv->is_new && mir_sub_uses_pv(&mir->leg[nr], pv->id.pv_uuid);
+			is_on_old |= pv->is_old && mir_sub_uses_pv(&mir->leg[nr], pv->id.pv_uuid);
+		}
+		if (is_on_new && !is_on_old)
+			return true;
+	}
+	return false;
+}
+
+static bool leg_move_elsewhere(const struct replacement *job, const struct inventory_mirror *mirror,
+			       struct words command)
+{
+	size_t before = command.count;
+
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (!pv->is_old && !pv->is_new && !pv->id.is_missing)
+			inventory_device_add(&job->inventory, pv, &command);
+	if (command.count == before || !has_leg_only_on_new(job, mirror->mir))
+		return false;
+	printf("%s: has a leg on a new PV already; moving to the other PVs.\n", mirror->name);
+	return command_run(&command);
+}
+
 /* The PVs are in the same order each time, so an interrupted move is the first to be continued. */
 static bool leg_move(struct replacement *job, const struct inventory_mirror *mirror)
 {
 	INVENTORY_EACH(pv, job->inventory.pvs) {
-		struct words command = { 3, { "pvmove", "--name", mirror->name } };
+		struct words command = { 3, { "pvmove", "--name", mirror->name } }, to_new;
 
 		if (!pv->is_old || !mirror_uses(mirror->mir, pv))
 			continue;
 		inventory_device_add(&job->inventory, pv, &command);
-		if (!allocation_run(job, &command))
+		to_new = command;
+		if (!allocation_run(job, &to_new) && !leg_move_elsewhere(job, mirror, command))
 			return false;
 	}
 	return true;
@@ -473,20 +504,32 @@ static bool mirror_step(struct replacement *job, const struct step *step,
 /* One mirror's failure must not leave the others without redundancy. */
 static int mirrors_step(struct replacement *job, struct step step)
 {
+	struct dm_hash_table *failed = dm_hash_create(16);
 	unsigned int count = 0, number = 0;
+	int r = failed ? 0 : -ENOMEM;
 
+	cm_err_set(job->err, "out of memory");
 	job->failures = 0;
 	INVENTORY_EACH(mirror, job->inventory.mirrors) {
 		mirror->selected = step.is_needed(job, mirror->mir);
 		count += mirror->selected;
 	}
 	INVENTORY_EACH(mirror, job->inventory.mirrors) {
-		if (!mirror->selected)
+		if (r || !mirror->selected)
 			continue;
 		printf("%s: %s (%u of %u).\n", mirror->name, step.text, ++number, count);
-		job->failures += !mirror_step(job, &step, mirror);
+		if (!mirror_step(job, &step, mirror) &&
+		    !dm_hash_insert(failed, mirror->mir->dm_uuid, job))
+			r = -ENOMEM;
 	}
-	return count ? vg_read(job) : 0;
+	if (!r && count)
+		r = vg_read(job);
+	/* One that was removed before its turn has not failed. */
+	INVENTORY_EACH(mirror, r ? NULL : job->inventory.mirrors)
+		job->failures += dm_hash_lookup(failed, mirror->mir->dm_uuid) != NULL;
+	if (failed)
+		dm_hash_destroy(failed);
+	return r;
 }
 
 /* ---- the whole ---- */

@@ -23,6 +23,7 @@ struct move_job {
 	enum { MOVE_PLANNED, MOVE_RUNNING, MOVE_FINISHED, MOVE_FAILED } state;
 	double fraction;		/* of the copy that is done */
 	unsigned int refusals;		/* of its finish */
+	bool was_absent;		/* its device, at the last look */
 	uint64_t check_at_ms;
 };
 

@@ -164,13 +164,15 @@ void move_job_poll(struct move_job *job, const struct opts *opts, bool rereads)
 		return;
 	if (done == all)
 		job->check_at_ms = cm_clock_ms() + RETRY_MS;
-	if (!is_active) {
-		if (job->refusals++)	/* a snapshot stops just before its removal is committed */
-			(void)fprintf(stderr, "  %s/%s is not active in shared mode on this "
-				      "node.\n", job->lv.vg, job->lv.lv);
-	} else if (rereads) {
-		job->fraction = fraction_of(job->mir, done, all);
+	/* Taking or removing a snapshot replaces the device, for a moment. */
+	if (!is_active && job->was_absent) {
+		(void)fprintf(stderr, "  %s/%s is not active in shared mode on this node.\n",
+			      job->lv.vg, job->lv.lv);
+		job->refusals++;
 	}
+	job->was_absent = !is_active;
+	if (is_active && rereads)
+		job->fraction = fraction_of(job->mir, done, all);
 }
 
 /* ---- abort ---- */
