@@ -40,7 +40,7 @@ for other in cmirrord clvmd lvmlockd lvmlocks dlm corosync; do
 	ok "mirrors are taken down before $other stops" \
 		after cmirror-active.service $other.service
 done
-for other in cmirror-active clvmd csnapd cmirrord lvmlocks lvmlockd dlm corosync; do
+for other in cmirror-active clvmd csnapd cmirrord lvmlocks lvmlockd dlm corosync sbd; do
 	ok "the stop of $other can still be canceled" \
 		after cmirror-stop-check.service $other.service
 done
