@@ -76,6 +76,7 @@ changes 'member(3) | .needs_restart = ($n == 2)' agent ''
 like 'also after an interruption' "$steps" '^node-2: restart'
 changes 'member(3) | .vg.lvs.data = "cmirror_setup_mkfs" | del(.mounts)' agent ''
 is 'an interrupted mkfs is repeated' "$(grep -oE 'lvcreate|mkfs.gfs2' <<< "$steps")" mkfs.gfs2
+like 'unless the LV has been formatted by hand' "$(xargs <<< "$steps")" 'find no data .* mkfs.gfs2'
 changes 'member(3) | del(.mounts)' agent ''
 is 'and a finished one never' \
 	"$(grep -oE 'lvcreate|mkfs.gfs2|mount /' <<< "$steps" | uniq)" 'mount /'

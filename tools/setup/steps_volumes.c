@@ -140,7 +140,7 @@ static const char *activation(const char *lv)
 	return text_printf("[ -b /dev/%s ] || lvchange -aly %s", lv, lv);
 }
 
-/* The tag shows that the LV has never held data, so that a second run may format it. */
+/* A second run formats an LV that still has the tag, unless it was formatted by hand since. */
 static void gfs2_create(struct steps *steps, const struct plan_file_system *fs, const char *lv)
 {
 	const struct layout *layout = steps->layout;
@@ -153,6 +153,14 @@ static void gfs2_create(struct steps *steps, const struct plan_file_system *fs, 
 			"lvcreate -y -m%u -L %" PRIu64 "M -n %s --addtag " LV_TAG_UNFORMATTED " %s",
 			plan->sets_mirrors ? plan->mirrors : MAX(1, policy_of(layout).mirrors),
 			fs->size_mib, fs->name, plan->vg));
+	else
+		step_add(steps, (struct step){
+			.hosts = FIRST_NODE, .text = text_printf("find no data on /dev/%s", lv),
+			.command = text_printf("%s; status=0; blkid -p /dev/%s >&2 || status=$?; "
+					       "[ $status = 2 ]", activation(lv), lv),
+			.advice = text_printf("to keep it, run lvchange --deltag "
+					      LV_TAG_UNFORMATTED " %s; to format it, wipefs -a",
+					      lv) });
 	step_add(steps, (struct step){
 		.hosts = FIRST_NODE, .text = mkfs,
 		.command = text_printf("%s; %s; lvchange --deltag " LV_TAG_UNFORMATTED " %s",
