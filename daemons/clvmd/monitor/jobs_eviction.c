@@ -26,12 +26,12 @@ static int cluster_leave(struct job_run *run)
 	return 0;
 }
 
-/* A view can take a minute, in which the paths may have returned. */
-static bool has_storage_again(void)
+/* A view can take a minute, in which the paths may have returned. False without recent probes. */
+static bool probes_show(bool is_cut_off)
 {
 	json_auto_t *probes = json_load_file(INVENTORY_PROBES, 0, NULL);
 
-	return probes_are_recent(probes) && !doc_flag(probes, "is_cut_off");
+	return probes_are_recent(probes) && doc_flag(probes, "is_cut_off") == is_cut_off;
 }
 
 int job_eviction(struct job_run *run)
@@ -47,12 +47,12 @@ int job_eviction(struct job_run *run)
 
 		if (!overview_await(CLVMD_SOCKET, eviction_wait_ms(&count), &answers, &ignored))
 			verdict = overview_eviction(answers);
-		if (!verdict.limit_s && has_storage_again())
+		if (!verdict.limit_s && probes_show(false))
 			return 0;
 		step = eviction_step(&count, verdict, asked_ms, cm_clock_ms());
 		if (step == EVICTION_STAY)
 			return 0;
-		if (step == EVICTION_LEAVE && !has_storage_again())
+		if (step == EVICTION_LEAVE && probes_show(true))
 			return cluster_leave(run);
 		if (!since_ms && count.since_ms)
 			work_say("log this node is cut off from the storage, and others are not; "
