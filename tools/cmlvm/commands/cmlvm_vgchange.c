@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/daemon/autostart.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -174,6 +175,25 @@ static bool is_stock(const struct opts *opts)
 	return !opts_has_any(opts, "activate refresh monitor") || names_lv(opts);
 }
 
+static void start_cancel(void *ctx, const char *vg)
+{
+	(void)ctx;
+	autostart_cancel_mirrors(vg);
+	autostart_forget(vg);
+}
+
+/* Also for a VG that LVM does not see: it must not start when its first PV appears. */
+static void starts_cancel(const struct opts *opts)
+{
+	char vg[VG_NAME_MAX];
+
+	if (!opts->positional_count && !opts_has(opts, "select"))
+		autostart_each(start_cancel, NULL);
+	for (size_t i = 0; i < opts->positional_count; i++)
+		if (resolve_vg(opts->positional[i], vg) && autostart_is_pending(vg))
+			start_cancel(NULL, vg);
+}
+
 int cmd_vgchange(struct opts *opts)
 {
 	static const struct run_command command = {
@@ -185,6 +205,8 @@ int cmd_vgchange(struct opts *opts)
 	(void)unsetenv("LVM_VG_NAME");
 	if (opts_has_any(opts, "lockstart lock-start"))
 		first_scan_prepare();
+	if (opts_has_any(opts, "lockstop lock-stop") && !opts_has(opts, "test"))
+		starts_cancel(opts);
 	commit_check_forced_lock_type(opts);
 	if (opts_is(opts, "locktype", "none") && !opts_has(opts, "test"))
 		return stores_run_to_local(opts);
