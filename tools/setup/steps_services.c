@@ -142,11 +142,10 @@ static void daemons_restart(struct steps *steps)
 					   "clvmd --await-quorum; rm " RESTART_FLAG });
 }
 
-/* They act only in later boots. */
+/* It acts only in later boots. */
 static void late_storage_enable(struct steps *steps)
 {
 	const struct layout *layout = steps->layout;
-	const char *vg_unit = text_printf("cmirror-vg@%s", layout->plan->vg);
 	host_set with_iscsi = 0;
 
 	EACH_OF(node, layout, node)
@@ -155,9 +154,6 @@ static void late_storage_enable(struct steps *steps)
 				with_iscsi |= host_of(layout, node);
 	systemctl_add(steps, with_iscsi & hosts_with(layout, "cmirror-iscsi", "enabled", false),
 		      "enable", "cmirror-iscsi");
-	if (layout->plan->fencing != FENCING_PACEMAKER)
-		systemctl_add(steps, hosts_with(layout, vg_unit, "enabled", false), "enable",
-			      text_printf("%s.service", vg_unit));
 }
 
 void steps_add_starts(struct steps *steps)

@@ -42,7 +42,7 @@ def with_vg: .luns[:2][] += { content: "pv", detail: "vg", free_mib: 600 } |
 		tags: set(["cmirror_mirrors=1", "cmirror_io_deadline=30",
 			"cmirror_fence_after=60"]) };
 def member($count): configured($count) | running($count) | with_vg |
-	.units["cmirror-iscsi", "cmirror-vg@vg"].state = "enabled" |
+	.units["cmirror-iscsi"].state = "enabled" |
 	.lockspaces = set(["lvm_vg"]) | .mounts["/srv/data"] = "gfs2" |
 	.files["/etc/fstab"] += "/dev/vg/data /srv/data gfs2 noatime 0 0\n" |
 	.files["/etc/cmirror/cmirror.conf"] =
