@@ -184,8 +184,10 @@ static int copies_check(struct log_check *check, const int *fd, const struct dis
 						    leg_bit(best.record.count) - 1);
 	if (best.result || best.log.kind != DISK_LOG_OURS)
 		return best.result;
-	if (best.log.sb.state != DISK_SB_CLEAN)
+	if (best.log.sb.state != DISK_SB_CLEAN) {
 		survey->format = best.log.sb.has_legs ? 2 : 1;
+		memcpy(check->slot, best.log.sb.slot, sizeof(check->slot));
+	}
 	return superblock_check(check, geom, &best.log.sb);
 }
 

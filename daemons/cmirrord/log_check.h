@@ -17,6 +17,7 @@ struct log_check {
 	uint8_t machine_id[16];
 	/* The caller sets is_running, and in `unreadable` the copies to skip (never all). */
 	struct log_survey survey;
+	struct disk_slot slot[DISK_SLOTS_MAX];	/* as found, unless the log is clean */
 	struct cm_errmsg err;
 };
 

@@ -62,15 +62,53 @@ uint32_t preflight_format_max(const struct host *host)
 	return cmn_version(host->cmn) >= PROTOCOL_LEGS && !is_module_old(host) ? 2 : 1;
 }
 
-/* client= says which client the table shall be loaded with. */
+/*
+ * Fencing covers a boot that was seen in this cluster, and a machine that is back has ended its
+ * earlier ones. A machine id that this node shares proves nothing, because clones have it too.
+ */
+static bool is_outsider(struct host *host, const struct disk_slot *slot)
+{
+	const struct wire_hello *last = cmn_last_hello_of(host->cmn, slot->nodeid);
+	const struct wire_hello *present = cmn_hello_of(host->cmn, slot->nodeid);
+	const size_t bytes = sizeof(slot->boot_id);
+
+	/* An id of equal bytes is none: the node has stopped its table, or was only presumed. */
+	if (slot->state != DISK_SLOT_RUNNING ||
+	    !memcmp(slot->boot_id, slot->boot_id + 1, bytes - 1) ||
+	    !memcmp(slot->boot_id, host->id.boot_id, bytes) ||
+	    (last && !memcmp(slot->boot_id, last->boot_id, bytes)))
+		return false;
+	return !present || memcmp(slot->machine_id, present->machine_id, bytes) != 0 ||
+	       !memcmp(slot->machine_id, host->id.machine_id, bytes);
+}
+
+static void outsiders_put(struct host *host, struct ctl_conn *conn, const struct disk_slot *slots)
+{
+	for (const struct disk_slot *slot = slots; slot < slots + DISK_SLOTS_MAX; slot++) {
+		char hex[2 * sizeof(slot->boot_id) + 1];
+
+		if (!is_outsider(host, slot))
+			continue;
+		for (size_t i = 0; i < sizeof(slot->boot_id); i++)
+			(void)snprintf(hex + 2 * i, 3, "%02x", slot->boot_id[i]);
+		ctl_put(conn, "outsider", "%u %s", slot->nodeid, hex);
+	}
+}
+
+/*
+ * client= says which client the table shall be loaded with. Each outsider= has the node id and the
+ * boot id of a running slot, among @slots or NULL, that this cluster cannot account for.
+ */
 static void reply(struct host *host, struct ctl_conn *conn, int result, const struct cm_errmsg *err,
-		  const struct log_survey *survey)
+		  const struct log_survey *survey, const struct disk_slot *slots)
 {
 	if (result) {
 		ctl_error(conn, result, "%s", err->text);
 	} else {
 		ctl_ok(conn);
 		ctl_put(conn, "client", "%s", host->kmc ? "kmod" : "connector");
+		if (slots && !survey->is_running && !host->is_local)
+			outsiders_put(host, conn, slots);
 	}
 	log_survey_put(conn, survey);
 	ctl_end(conn);
@@ -122,7 +160,7 @@ void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_
 		cm_err_set(&err, "log device %s cannot be examined: %s", ctr.dev, cm_strerror(r));
 	}
 	survey = survey_begin(host, uuid);
-	reply(host, conn, r, &err, &survey);
+	reply(host, conn, r, &err, &survey, NULL);
 }
 
 /* Through the CTR line that will be loaded: what is refused there is refused here, in the same
@@ -300,6 +338,7 @@ static void device_done(void *job)
 	pre->host->preflight_count--;
 	loop_timer_del(pre->host->loop, &pre->timer);
 	helper_destroy(pre->helper);
-	reply(pre->host, pre->conn, pre->result, &pre->check.err, &pre->check.survey);
+	reply(pre->host, pre->conn, pre->result, &pre->check.err, &pre->check.survey,
+	      pre->check.slot);
 	free(pre);
 }

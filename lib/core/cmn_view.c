@@ -372,6 +372,13 @@ const struct wire_hello *cmn_hello_of(struct cmn *cmn, uint32_t nodeid)
 	return peer && peer->in_view && peer->has_hello ? &peer->hello : NULL;
 }
 
+const struct wire_hello *cmn_last_hello_of(struct cmn *cmn, uint32_t nodeid)
+{
+	const struct cmn_peer *peer = cmn_peer(cmn, nodeid);
+
+	return peer ? &peer->hello : NULL;
+}
+
 uint32_t cmn_version(const struct cmn *cmn)
 {
 	return cmn->version;

@@ -6,23 +6,21 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <linux/fs.h>
+#include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "lib/device/pv_binding.h"
-#include "lib/device/pvdev.h"
 
-#define HEAD_BYTES	4096U
 #define CELL_BYTES	32U
-#define CELL_COUNT	((HEAD_BYTES - PVDEV_LABEL_BYTES) / CELL_BYTES)
+#define CELL_PREFIX	"cmirror "
 
-struct head {
-	uint8_t bytes[HEAD_BYTES];
-} __attribute__((aligned(HEAD_BYTES)));
+CM_STATIC_ASSERT(PVDEV_LABEL_BYTES + PV_MARK_CELLS * CELL_BYTES == sizeof(struct pv_head));
 
-static int head_read(int fd, uint64_t key, struct head *head)
+static int head_read(int fd, uint64_t key, struct pv_head *head)
 {
 	char uuid[MIR_UUID_BYTES];
 
@@ -35,11 +33,11 @@ static int head_read(int fd, uint64_t key, struct head *head)
 static size_t cell_fill(uint64_t mark, char cell[CELL_BYTES])
 {
 	memset(cell, 0, CELL_BYTES);
-	(void)snprintf(cell, CELL_BYTES, "cmirror %016" PRIx64, mark);
-	return PVDEV_LABEL_BYTES + mark % CELL_COUNT * CELL_BYTES;
+	(void)snprintf(cell, CELL_BYTES, CELL_PREFIX "%016" PRIx64, mark);
+	return PVDEV_LABEL_BYTES + mark % PV_MARK_CELLS * CELL_BYTES;
 }
 
-static int cell_write(int fd, struct head *head, uint64_t mark)
+static int cell_write(int fd, struct pv_head *head, uint64_t mark, bool may_share_label)
 {
 	char cell[CELL_BYTES];
 	size_t at = cell_fill(mark, cell);
@@ -48,8 +46,8 @@ static int cell_write(int fd, struct head *head, uint64_t mark)
 	if (ioctl(fd, BLKSSZGET, &sector_bytes))
 		return -errno;
 	/* A sector that also has the label could undo a concurrent change by LVM. */
-	if (sector_bytes > (int)PVDEV_LABEL_BYTES ||
-	    pvdev_label_first_area(head->bytes) < HEAD_BYTES)
+	if (sector_bytes > (int)(may_share_label ? sizeof(*head) : PVDEV_LABEL_BYTES) ||
+	    pvdev_label_first_area(head->bytes) < sizeof(*head))
 		return -EOPNOTSUPP;
 	memcpy(head->bytes + at, cell, sizeof(cell));
 	at -= at % (size_t)sector_bytes;
@@ -58,32 +56,64 @@ static int cell_write(int fd, struct head *head, uint64_t mark)
 	return 0;
 }
 
-int pv_mark_write(const char *path, uint64_t key, uint64_t mark)
+static int mark_write(const char *path, uint64_t key, uint64_t mark, bool may_share_label)
 {
 	int r, fd = open(path, O_RDWR | O_DIRECT | O_DSYNC | O_CLOEXEC);
-	struct head head;
+	struct pv_head head;
 
 	if (fd < 0)
 		return -errno;
 	r = head_read(fd, key, &head);
 	if (!r)
-		r = cell_write(fd, &head, mark);
+		r = cell_write(fd, &head, mark, may_share_label);
 	(void)close(fd);
 	return r;
 }
 
-int pv_mark_find(const char *path, uint64_t key, uint64_t mark)
+int pv_mark_write(const char *path, uint64_t key, uint64_t mark)
+{
+	return mark_write(path, key, mark, false);
+}
+
+int pv_mark_force(const char *path, uint64_t key, uint64_t mark)
+{
+	return mark_write(path, key, mark, true);
+}
+
+void pv_marks_parse(const struct pv_head *head, uint64_t marks[PV_MARK_CELLS])
+{
+	for (size_t i = 0; i < PV_MARK_CELLS; i++) {
+		const uint8_t *found = head->bytes + PVDEV_LABEL_BYTES + i * CELL_BYTES;
+		char cell[CELL_BYTES + 1] = "";
+
+		memcpy(cell, found, CELL_BYTES);
+		marks[i] = strtoull(cell + strlen(CELL_PREFIX), NULL, 16);
+		if (head->bytes + cell_fill(marks[i], cell) != found ||
+		    memcmp(found, cell, CELL_BYTES) != 0)
+			marks[i] = 0;
+	}
+}
+
+int pv_marks_read(const char *path, uint64_t key, uint64_t marks[PV_MARK_CELLS])
 {
 	int r, fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
-	char cell[CELL_BYTES];
-	size_t at = cell_fill(mark, cell);
-	struct head head;
+	struct pv_head head;
 
 	if (fd < 0)
 		return -errno;
 	r = head_read(fd, key, &head);
 	(void)close(fd);
+	if (!r)
+		pv_marks_parse(&head, marks);
+	return r;
+}
+
+int pv_mark_find(const char *path, uint64_t key, uint64_t mark)
+{
+	uint64_t marks[PV_MARK_CELLS] = { 0 };
+	int r = pv_marks_read(path, key, marks);
+
 	if (r)
 		return r;
-	return memcmp(head.bytes + at, cell, sizeof(cell)) ? -ENOMSG : 0;
+	return marks[mark % PV_MARK_CELLS] == mark ? 0 : -ENOMSG;
 }

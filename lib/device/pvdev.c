@@ -18,7 +18,6 @@
 
 #define SECTOR_BYTES	512u
 #define ID_BYTES	32u
-#define READ_BYTES	4096u	/* one block of the largest usual size, for O_DIRECT */
 
 static void id_dash(const uint8_t id[ID_BYTES], char out[MIR_UUID_BYTES])
 {
@@ -109,17 +108,23 @@ uint64_t pvdev_label_first_area(const uint8_t *head)
 	return areas_read(head, area, &count, &lowest_bytes) ? 0 : lowest_bytes;
 }
 
-static int head_read(int fd, uint8_t head[PVDEV_LABEL_BYTES])
+static int block_read(int fd, struct pv_head *block)
 {
-	uint8_t block[READ_BYTES] __attribute__((aligned(READ_BYTES)));
-	ssize_t n = pread(fd, block, sizeof(block), 0);
+	ssize_t n = pread(fd, block, sizeof(*block), 0);
 
 	if (n < 0)
 		return -errno;
-	if ((size_t)n < sizeof(block))
-		return -ENODATA;
-	memcpy(head, block, PVDEV_LABEL_BYTES);
-	return 0;
+	return (size_t)n < sizeof(*block) ? -ENODATA : 0;
+}
+
+static int head_read(int fd, uint8_t head[PVDEV_LABEL_BYTES])
+{
+	struct pv_head block;
+	int r = block_read(fd, &block);
+
+	if (!r)
+		memcpy(head, block.bytes, PVDEV_LABEL_BYTES);
+	return r;
 }
 
 /* Direct: another node may have written while our page cache held something older. */
@@ -177,16 +182,22 @@ err:
 	return r;
 }
 
-int pvdev_uuid(const char *path, char uuid[MIR_UUID_BYTES])
+int pvdev_head(const char *path, struct pv_head *head, char uuid[MIR_UUID_BYTES])
 {
-	uint8_t head[PVDEV_LABEL_BYTES];
 	int r, fd = direct_open(path);
 
 	if (fd < 0)
 		return -ENODEV;
-	r = head_read(fd, head);
+	r = block_read(fd, head);
 	(void)close(fd);
-	return r ? r : pvdev_label_uuid(head, uuid);
+	return r ? r : pvdev_label_uuid(head->bytes, uuid);
+}
+
+int pvdev_uuid(const char *path, char uuid[MIR_UUID_BYTES])
+{
+	struct pv_head head;
+
+	return pvdev_head(path, &head, uuid);
 }
 
 int pvdev_open_with(const char *path, const char *pv_uuid, int flags, struct cm_errmsg *err)

@@ -23,6 +23,11 @@
 #define PVDEV_LABEL_BYTES	2048u
 #define PVDEV_AREAS_MAX		2u	/* LVM's own limit of metadata areas on one PV */
 
+/* The first block of a PV: its label, and the marks of pv_mark.h. */
+struct pv_head {
+	uint8_t bytes[4096];
+} __attribute__((aligned(4096)));
+
 struct pvdev_area {
 	uint64_t start_bytes, len_bytes;	/* not yet compared with the device */
 };
@@ -66,5 +71,7 @@ int pvdev_find(const char *path, const char *pv_uuid, struct mir_dev *dev,
 
 /* The uuid in the label of @path. 0, -ENODEV, -EBADMSG, or errno of reading. */
 int pvdev_uuid(const char *path, char uuid[MIR_UUID_BYTES]) CM_MUST_CHECK;
+/* The same, with the block that it has read. */
+int pvdev_head(const char *path, struct pv_head *head, char uuid[MIR_UUID_BYTES]) CM_MUST_CHECK;
 
 #endif

@@ -14,6 +14,7 @@
 #include "lib/activate/activate.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/device/block_stack.h"
+#include "lib/device/liveness.h"
 #include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
 #include "lib/device/queue_limits.h"
@@ -50,11 +51,14 @@ int job_probe(struct job_run *run)
 {
 	struct pv_probe found = { .stamp = 0 };
 	char path[PV_PATH_BYTES];
+	struct pv_head head;
 	int r;
 
 	hung_devices_mode_set(HUNG_READ_ALL);
 	pv_path(run->pv, path);
-	r = pvdev_uuid(path, found.label);
+	r = pvdev_head(path, &head, found.label);
+	if (!r)
+		liveness_reply(path, pv_key(found.label), &head);
 	found.is_unreadable = r && r != -EBADMSG;
 	/* With the label that was just read, only a copy of the PV gives this error. */
 	if (!r && vgtext_stamp(&(struct vgtext_pv){ .uuid = found.label, .path = path },

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <strings.h>
 
+#include "daemons/clvmd/transaction/other_cluster.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/scrub_legs.h"
 
@@ -24,6 +25,7 @@ static int format_check(const struct mirror_up *up, const struct work *w, uint32
 /* The cluster's format comes with "go". Until then, assume the one that this node needs. */
 int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errmsg *err)
 {
+	struct cmq_outsiders outsiders = { .count = 0 };
 	struct cm_errmsg ignored;
 	uint32_t format;
 	int r;
@@ -42,7 +44,9 @@ int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errm
 		r = degraded_prepare(w, &up->act, &up->pin, err);
 	if (r && *up->act.warning.text)
 		cm_err_wrap(err, "%s", up->act.warning.text);
-	return r ? r : cmq_preflight(w->mir, &up->act.devs, format, &up->client, err);
+	if (!r)
+		r = cmq_preflight(w->mir, &up->act.devs, format, &up->client, &outsiders, err);
+	return r ? r : other_cluster_check(w->mir, &outsiders, err);
 }
 
 /* The RESUME ioctl succeeds whatever the log's server said: ask the server. */

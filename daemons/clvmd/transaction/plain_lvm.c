@@ -240,7 +240,7 @@ static int clustered_load(const struct work *w, struct cm_errmsg *err)
 	if (r)
 		return r;
 	format = log_format_for(w->mir, &act->devs, w->cluster_format);
-	r = cmq_preflight(w->mir, &act->devs, format, &swap.client, err);
+	r = cmq_preflight(w->mir, &act->devs, format, &swap.client, NULL, err);
 	act->table.device = swap.device;
 	return r ? r : act_reshape(act, format, swap.client, err);
 }

@@ -250,29 +250,40 @@ static bool needs_new_log(int r)
 	return r == CM_E_DISK_MAGIC || r == CM_E_DISK_CSUM || r == CM_E_DISK_UUID;
 }
 
-static void client_line(void *ctx, const char *key, const char *value)
+struct preflight {
+	enum mir_client *client;
+	struct cmq_outsiders *outsiders;
+};
+
+static void preflight_line(void *ctx, const char *key, const char *value)
 {
-	enum mir_client *client = ctx;
+	struct preflight *reply = ctx;
+	struct cmq_outsiders *list = reply->outsiders;
+	char *boot_id;
 
 	if (!strcmp(key, "client") && !strcmp(value, "kmod"))
-		*client = MIR_CLIENT_MODULE;
+		*reply->client = MIR_CLIENT_MODULE;
+	if (strcmp(key, "outsider") || !list || list->count == DISK_SLOTS_MAX)
+		return;
+	list->at[list->count].nodeid = (uint32_t)strtoul(value, &boot_id, 10);
+	list->count += sscanf(boot_id, "%32s", list->at[list->count].boot_id) == 1;
 }
 
 /* Whenever a daemon comes or goes the members need a moment to agree: no reason to refuse. */
-static int preflight_call(const char *request, enum mir_client *client, struct cm_errmsg *err)
+static int preflight_call(const char *request, struct preflight *reply, struct cm_errmsg *err)
 {
 	static const struct timespec step = { .tv_nsec = 100 * 1000000 };
-	int r = call(request, client_line, client, err);
+	int r = call(request, preflight_line, reply, err);
 
 	for (uint32_t i = 0; r == -EAGAIN && i < SETTLE_STEPS; i++) {
 		(void)nanosleep(&step, NULL);
-		r = call(request, client_line, client, err);
+		r = call(request, preflight_line, reply, err);
 	}
 	return r;
 }
 
 int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
-		  enum mir_client *client, struct cm_errmsg *err)
+		  enum mir_client *client, struct cmq_outsiders *outsiders, struct cm_errmsg *err)
 {
 	char request[CTL_REQ_MAX] = "preflight", dev[32], name[300], legs[KABI_LEGS_BYTES];
 	struct mir_live live;
@@ -305,7 +316,7 @@ int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t g
 	if (r)
 		return r;
 	*client = MIR_CLIENT_STOCK;
-	r = preflight_call(request, client, &why);
+	r = preflight_call(request, &(struct preflight){ client, outsiders }, &why);
 	if (needs_new_log(r))
 		cm_err_set(err, "%.300s: a wrong or damaged device? If it is the right one: "
 			   "lvchange --resync %s/%s (causes a full resync)", why.text,

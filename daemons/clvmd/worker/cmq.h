@@ -15,6 +15,7 @@
 #include "base/assert.h"
 #include "base/capacity.h"
 #include "base/err.h"
+#include "lib/format/disk.h"
 #include "lib/metadata/mir.h"
 #include "lib/mirror/mir_line.h"
 
@@ -52,10 +53,20 @@ struct cmq_status {
 /* @uuid of the log, or NULL for the node alone. */
 int cmq_status(const char *uuid, struct cmq_status *status, struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* Would a table with this log be served? *client: what it shall be loaded with.
- * Waits up to 5 s for a membership that is settling. */
+/* The machines that had the log open, and that cmirrord has not seen in this cluster. */
+struct cmq_outsiders {
+	uint32_t count;
+	struct {
+		uint32_t nodeid;
+		char boot_id[33];	/* in hexadecimal */
+	} at[DISK_SLOTS_MAX];
+};
+
+/* Would a table with this log be served? *client: what it shall be loaded with. @outsiders may
+ * be NULL. Waits up to 5 s for a membership that is settling. */
 int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
-		  enum mir_client *client, struct cm_errmsg *err) CM_MUST_CHECK;
+		  enum mir_client *client, struct cmq_outsiders *outsiders,
+		  struct cm_errmsg *err) CM_MUST_CHECK;
 /* The legs to flush before marks are cleared. */
 int cmq_legs(const char *uuid, const struct mir_dev *leg, uint32_t leg_count,
 	     struct cm_errmsg *err) CM_MUST_CHECK;
