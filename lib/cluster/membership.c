@@ -40,26 +40,31 @@ static uint32_t tie_breaker_of(const struct nodelist *list)
 	return chosen;
 }
 
-/* Returns this node's id, or 0. */
-static uint32_t votes_read(const struct nodelist *list, struct membership *state)
+static void votes_read(const struct nodelist *list, struct membership *state)
 {
 	struct votequorum_info own = { .node_id = 0 }, info;
 	votequorum_handle_t handle;
 
 	if (votequorum_initialize(&handle, NULL) != CS_OK)
-		return 0;
+		return;
 	if (votequorum_getinfo(handle, 0, &own) == CS_OK) {
 		state->votes = own.total_votes;
 		state->quorum = own.quorum;
+		state->expected = own.highest_expected;
 	}
-	if (own.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER)
+	state->own_id = own.node_id;
+	state->is_two_node = own.flags & VOTEQUORUM_INFO_TWONODE;
+	state->waits_for_all = own.flags & VOTEQUORUM_INFO_WAIT_FOR_ALL;
+	state->has_tie_breaker = own.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER;
+	state->may_shrink = own.flags & (VOTEQUORUM_INFO_LAST_MAN_STANDING |
+					 VOTEQUORUM_INFO_ALLOW_DOWNSCALE);
+	if (state->has_tie_breaker)
 		state->tie_breaker = tie_breaker_of(list);
 	for (uint32_t i = 0; i < list->count; i++)
 		if (list->node[i].is_member &&
 		    votequorum_getinfo(handle, list->node[i].id, &info) == CS_OK)
 			state->node_votes[i] = info.node_votes;
 	(void)votequorum_finalize(handle);
-	return own.node_id;
 }
 
 /* A node without any link is about to leave, which is reported as such. */
@@ -82,15 +87,15 @@ static uint32_t links_down_to(cmap_handle_t stats, uint32_t nodeid)
 void membership_read(const struct nodelist *list, struct membership *state)
 {
 	cmap_handle_t stats;
-	uint32_t own_id;
 
 	memset(state, 0, sizeof(*state));
-	own_id = votes_read(list, state);
+	votes_read(list, state);
 	/* Each connection makes corosync allocate megabytes. */
-	if (!own_id || list->link_count < 2 || cmap_initialize_map(&stats, CMAP_MAP_STATS) != CS_OK)
+	if (!state->own_id || list->link_count < 2 ||
+	    cmap_initialize_map(&stats, CMAP_MAP_STATS) != CS_OK)
 		return;
 	for (uint32_t i = 0; i < list->count; i++)
-		if (list->node[i].is_member && list->node[i].id != own_id)
+		if (list->node[i].is_member && list->node[i].id != state->own_id)
 			state->links_down |= links_down_to(stats, list->node[i].id);
 	(void)cmap_finalize(stats);
 }

@@ -6,6 +6,9 @@
 #include "lib/cluster/nodelist.h"
 
 struct membership {
+	uint32_t own_id;	/* 0 if nothing is known */
+	uint32_t expected;	/* votes */
+	bool is_two_node, waits_for_all, has_tie_breaker, may_shrink;
 	uint32_t votes;		/* of the members and the quorum device */
 	uint32_t quorum;	/* the votes that are needed; 0 if that is unknown */
 	uint32_t tie_breaker;	/* the node whose half of the votes suffices, or 0 */

@@ -39,9 +39,12 @@ void conf_words(const struct conf *conf, char words[CONF_WORDS_BYTES])
 	if (conf->daemon_return_timeout_s == conf->daemon_return_timeout_module_s)
 		(void)snprintf(timeout, sizeof(timeout), "%u", conf->daemon_return_timeout_s);
 	(void)snprintf(words, CONF_WORDS_BYTES,
-		       "allow_no_fencing=%d daemon_return_timeout=%s self_fence=%s repair_delay=%u",
+		       "allow_no_fencing=%d daemon_return_timeout=%s self_fence=%s repair_delay=%u "
+		       "proxy_witness=%d no_path_timeout=%u snapshot_store_wait=%u "
+		       "resync_min_rate=%u",
 		       conf->allow_no_fencing, timeout, fence[conf->self_fence],
-		       conf->repair_delay_s);
+		       conf->repair_delay_s, conf->proxy_witness, conf->no_path_timeout_s,
+		       conf->snapshot_store_wait_s, conf->resync_min_kib_s);
 }
 
 int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err)

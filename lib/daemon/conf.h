@@ -14,7 +14,7 @@
 
 #define CONF_REPAIR_DELAY_S	30u
 #define CONF_TAG_MAX		56u
-#define CONF_WORDS_BYTES	128u
+#define CONF_WORDS_BYTES	320u
 
 /* What this node does when its state is stale while its kernel writes. */
 enum conf_self_fence {

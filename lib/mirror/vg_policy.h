@@ -10,7 +10,7 @@
 #define POLICY_TAG_ACTIVATION	"cmirror_activation="
 #define POLICY_TAG_LOCAL	POLICY_TAG_ACTIVATION "local"
 #define POLICY_TAG_EXEMPT	"cmirror_exempt"	/* of an LV that has opted out */
-#define POLICY_TAG_ACCEPT	"cmirror_accept="	/* on an LV, with the kind of a finding */
+#define POLICY_TAG_ACCEPT	"cmirror_accept="	/* on an LV: KIND; on a VG: KIND:SUBJECT */
 #define POLICY_ACCEPTS_ARRAY	POLICY_TAG_ACCEPT "legs-share-array"
 #define POLICY_ACCEPTS_PV	POLICY_TAG_ACCEPT "legs-share-pv"
 #define POLICY_ACCEPTS_LOG	POLICY_TAG_ACCEPT "log-at-risk"

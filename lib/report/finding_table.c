@@ -6,6 +6,12 @@
 
 #define ASK_DOCTOR	"if this lasts, run cmirrorctl doctor on the nodes that report it"
 #define OF_ALARM	"see cmirrorctl status"	/* the alarm has its own */
+#define LOAD_FENCING	"dlm_controld reads the fence devices only when it starts: reboot the " \
+			"nodes, one at a time, or restart corosync on each while no LV is in use"
+#define USE_MODULE	"load the module that cmirror-dkms builds, and reactivate the mirrors " \
+			"there (see cmirrorctl doctor)"
+#define MAKE_EQUAL	"make {name} the same on all nodes, and restart its daemons where it has " \
+			"changed"
 
 #define ROW(id, kind, severity, class, advice) \
 	[FINDING_##id] = { kind, SEVERITY_##severity, CLASS_##class, advice }
@@ -46,6 +52,29 @@ static const struct {
 	    "see cmirrorctl region status, and run cmirrorctl doctor there"),
 	ROW(NOT_RECONNECTED, "not-reconnected", WARNING, FAULT, ASK_DOCTOR),
 	ROW(WARNING, "warning", WARNING, FAULT, ASK_DOCTOR),
+
+	ROW(FENCING_MISSING, "fencing-missing", CRITICAL, RISK,
+	    "start Pacemaker, with a fence device; or name an agent in /etc/dlm/dlm.conf, and "
+	    "restart corosync"),
+	ROW(FENCING_OUTDATED, "fencing-outdated", WARNING, RISK, LOAD_FENCING),
+	ROW(FENCING_UNVERIFIED, "fencing-unverified", OK, RISK,
+	    LOAD_FENCING "; if they have not changed: cmirrorctl accept-risk fencing-unverified"),
+	ROW(VOTE_MISSING, "vote-missing", WARNING, RISK,
+	    "bring back the quorum device, and check TCP port 5403; if a node was removed, lower "
+	    "the expected votes with corosync-quorumtool -e"),
+	ROW(QUORUM_RULES, "quorum-rules", OK, RISK,
+	    "set quorum.two_node: 1 in corosync.conf on all nodes, or add a quorum device"),
+	ROW(MODULE_MISSING, "module-missing", WARNING, RISK,
+	    USE_MODULE "; if it is intended: cmirrorctl accept-risk module-missing"),
+	ROW(MODULE_UNUSED, "module-unused", OK, RISK, USE_MODULE),
+	ROW(BOOT_INCOMPLETE, "boot-incomplete", WARNING, RISK,
+	    "so that the node gets its mirrors after a boot: systemctl enable {name}"),
+	ROW(BOOT_MANUAL, "boot-manual", OK, RISK,
+	    "unless the node is to stay out after a boot: systemctl enable {name}"),
+	ROW(PORT_BLOCKED, "port-blocked", WARNING, FAULT,
+	    "open that port in the firewalls of all nodes, and of the network between them"),
+	ROW(SETTINGS_CONFLICT, "settings-conflict", WARNING, RISK, MAKE_EQUAL),
+	ROW(SETTINGS_DIFFER, "settings-differ", OK, RISK, MAKE_EQUAL),
 
 	ROW(ARRAY_DOWN, "array-down", CRITICAL, FAULT,
 	    "restore it, and active mirrors heal by themselves; if it is lost for good: "

@@ -32,6 +32,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct facts facts = { .of = { { .state = FACT_STUCK } } };
 	struct findings findings = { .count = 0 };
+	struct reply devices = { .count = 0 };
 	char *text;
 	size_t len;
 	FILE *in, *out = open_memstream(&text, &len);
@@ -48,7 +49,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; i < len; i++)
 		CM_ASSERT(text[i] == '\n' || (text[i] >= ' ' && text[i] <= '~'));
 	in = size ? fmemopen((void *)data, size, "r") : NULL;
-	look_dlm_conf_in(in, out);
+	fence_devices_parse(in, &devices);
+	reply_free(&devices);
 	if (in)
 		fclose(in);
 	fclose(out);

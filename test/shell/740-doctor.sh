@@ -38,6 +38,11 @@ on 2 vgchange --lockstart vg
 echo "== all is well, and stays as it is"
 mirror data 32M
 wait_sync vg/data
+is_well 1 health
+says warning health 'n2: cmirrord runs without the kernel module'
+is_well 2 module
+on 1 cmirrorctl accept-risk module-missing
+wait_for 30 "the acceptance" comes_to 2 ok module 'accepted: '
 # udevd tidies its links when it has been idle for a while, and clvmd renews the view's caches.
 files() {
 	on 1 "udevadm settle
@@ -54,7 +59,7 @@ says ok versions ' on n1, n2, n3$'
 says ok module 'is loaded'
 says ok mirrors '1 active here, in sync'
 diff <(echo "$before") <(files) || die "it has changed these files"
-is_well 2 module
+is_well 2
 on 1 'cmirrorctl doctor --json' | python3 -c '
 import json, sys
 answer = json.load(sys.stdin)

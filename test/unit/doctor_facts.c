@@ -74,6 +74,7 @@ const char *const doctor_well[SOURCE_COUNT] = {
 	[SOURCE_LEGS] = "mirror=vg/data\ndegraded=\n",
 	[SOURCE_HEALTH] = "summary=3 nodes, 2 arrays, 1 mirror\n",
 	[SOURCE_HEARTBEAT] = "",
+	[SOURCE_DLM_PORTS] = "",
 	[SOURCE_QUEUEING] = "map=east\nretry=12 chk\n\nmap=west\nretry=7 sec\n\n"
 		"controller=nvme1\nfast_io_fail_tmo=0\nctrl_loss_tmo=600\n\nkernel_timeout=0\n",
 	[SOURCE_WITNESS] = "",

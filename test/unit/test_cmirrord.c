@@ -243,7 +243,8 @@ static void test_conf(void)
 	IS_INT(conf_try("repair_delay = 8\n", &conf, &err), 0, "clvmd's key is known");
 	conf_words(&conf, words);
 	IS_STR(words, "allow_no_fencing=0 daemon_return_timeout=default self_fence=reboot "
-	       "repair_delay=8", "in words");
+	       "repair_delay=8 proxy_witness=0 no_path_timeout=0 snapshot_store_wait=10 "
+	       "resync_min_rate=0", "in words");
 	IS_INT(conf_try("daemon_return_timeout = 60\n", &conf, &err), 0, "60 for the module too");
 	conf_words(&conf, words);
 	OK(strstr(words, "timeout=60 "), "is not the default: %s", words);

@@ -464,7 +464,7 @@ static void test_machine(void)
 	EDIT(MACHINE, "systemd=1", "systemd=0");
 	finds("-boot", "no systemd");
 	EDIT(UNITS, "=enabled", "=disabled");
-	finds("?boot", "not enabled: corosync.service ->");
+	finds("?boot", "not enabled: corosync.service -> unless");
 	EDIT(UNITS, "=enabled", "=disabled");
 	EDIT(PROCESSES, "process=", "process=pacemakerd\n\nprocess=");
 	finds("-boot", "Pacemaker runs");
@@ -588,15 +588,40 @@ static void test_print(void)
 	findings_free(&findings);
 }
 
-static void test_dlm_conf(const char *name, const char *conf, const char *want)
-{
-	FILE *in = fmemopen((char *)conf, strlen(conf), "r");
-	FILE *out = fmemopen(printed, sizeof(printed), "w");
+#define VIEW(entry, kind, risk) "summary=x\n\n" entry "=" kind "\nseverity=warning\ntext=" \
+	"in the view\nadvice=y\n" kind ":" risk "=1\n"
 
-	look_dlm_conf_in(in, out);
-	fclose(in);
-	fclose(out);
-	OK(!strncmp(printed, want, strlen(want)), "dlm.conf, %s", name);
+static void test_setup(void)
+{
+	EDIT(DLM_CONF, "", "changed=2\nhad_device=0\n\n");
+	finds("!fencing", "has started without a fence device for n2");
+	EDIT(DLM_CONF, "", "unverified=1\n\n");
+	finds("?fencing", "dlm.conf is newer");
+	EDIT(DLM_CONF, "connect=1", "");
+	finds("", "on, by fence_ipmilan");
+	ANSWERS(DLM_PORTS, 0, "blocked=3\nport=21064\n");
+	finds("?dlm", "cannot reach n3 on TCP port 21064");
+	ANSWERS(DLM_PORTS, 0, "blocked=3\nport=21064\n");
+	EDIT(DLM_STATUS, "node 1", "fence 3 nodedown\nnode 1");
+	finds("!fencing", "n3 is not fenced yet");
+	EDIT(CONF, "delay=30", "delay=30 proxy_witness=1");
+	EDIT(PEERS, "delay=30", "delay=30 proxy_witness=0");
+	finds("?cmirror.conf", "proxy_witness is 0 on n2, and 1 here");
+
+	module_goes();
+	ANSWERS(HEALTH, 0, VIEW("problem", "module-missing", "1"));
+	finds("?module -health", "not installed for kernel");
+	ANSWERS(HEALTH, 0, VIEW("problem", "module-missing", "2"));
+	finds("?health", "in the view");
+	ANSWERS(HEALTH, 0, VIEW("notice", "boot-manual", "2"));
+	finds("?health", "in the view");
+	module_goes();
+	ANSWERS(HEALTH, 0, VIEW("accepted_notice", "module-missing", "1")
+		"\naccepted=module-missing:1\n");
+	finds("", "accepted: not installed for kernel");
+	module_goes();
+	ANSWERS(HEALTH, 0, "summary=x\n\naccepted=module-unused:2\n");
+	finds("?module", "not installed for kernel");
 }
 
 static void test_legs(void)
@@ -679,13 +704,6 @@ int main(void)
 	test_mounts();
 	test_extremes();
 	test_print();
-	test_dlm_conf("the default", "# fence_all x\nlog_debug=1\n", "agent=dlm_stonith\n");
-	test_dlm_conf("one for all", "fence_all sh a=b\n", "agent=sh\nis_found=1\nis_for_all=1\n");
-	test_dlm_conf("devices", "device  d:1 /no/such password=y\nconnect d:1 node=12 port=1\n",
-		      "agent=/no/such\nis_found=0\nis_for_all=0\n\nconnect=12\n\n");
-	test_dlm_conf("IPMI", "device d /x/fence_idrac password=y\n",
-		      "agent=/x/fence_idrac\nhelper=ipmitool\nhas_helper=");
-	test_dlm_conf("its own ipmitool", "device d /x/fence_ipmilan ipmitool_path=/opt/i\n",
-		      "agent=/x/fence_ipmilan\nis_found=0\n");
+	test_setup();
 	return tap_done();
 }

@@ -579,6 +579,47 @@ static void test_damage(void)
 	free(text);
 }
 
+static void setup_is(const char *want, const char *notices, const char *name)
+{
+	struct merge_key got = { "" };
+
+	verdict(want, name);
+	DOC_EACH(notice, doc_get(view, "notices"))
+		got = merge_key("%s%s;", got.text, doc_text(notice, "text"));
+	OK(*notices ? strstr(got.text, notices) != NULL : !*got.text, "its notices: %s", got.text);
+}
+
+static void test_setup(void)
+{
+	cluster(1);
+	EACH_NODE(n)
+		set(n, "", "{'setup':{'module':'absent', 'settings':{'token':'1'}}}");
+	setup_is("ok", "n1, n2, n3: cmirrord runs without", "no node has the module");
+	set(0, "setup", "{'module':'used'}");
+	set(1, "setup", "{'module':null}");
+	setup_is("warning module-missing", "", "one has it, one declines it, and one lacks it");
+	set(1, "vgs.V", "{'accepted_setup':{'module-missing:3':'module-missing:3'}}");
+	setup_is("ok", "n3: cmirrord runs without", "that is accepted");
+	set(1, "setup", "{'module':'absent'}");
+	setup_is("warning module-missing", "n3: cmirrord", "but not for another node");
+	set(1, "setup", "{'module':'used'}");
+	set(0, "vgs.V", "{'seqno':6}");
+	setup_is("warning module-missing", "", "nor after newer metadata has dropped it");
+
+	set(2, "setup", "{'module':'used', 'settings':{'token':'2'}}");
+	setup_is("ok", "token is 1 on n1, n2, and 2 on n3", "a harmless difference");
+	set(0, "setup", "{'settings':{'proxy_witness':'0'}}");
+	set(1, "setup", "{'settings':{'proxy_witness':'1'}}");
+	setup_is("warning settings-conflict", "", "one that defeats the setting");
+
+	cluster(1);
+	set(0, "", "{'setup':{'findings':[{'kind':'port-blocked', 'severity':'warning',"
+	    "'node':3}]}}");
+	setup_is("warning port-blocked", "", "a closed port");
+	doc_set(json_array_get(answers, 2), "report", NULL);
+	setup_is("unknown node-unknown", "", "is left out while its node is silent");
+}
+
 int main(void)
 {
 	test_many();
@@ -595,5 +636,6 @@ int main(void)
 	test_survival();
 	OK(types_vary(answers) > 500, "no value of the wrong type harms a prediction");
 	test_damage();
+	test_setup();
 	return tap_done();
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* ctl_accept_risk.c - accept-risk: tags an LV with its present risks, so that new ones warn. */
+/* ctl_accept_risk.c - accept-risk: records the present risks as tags, so that new ones warn. */
 #include <errno.h>
 #include <string.h>
 
@@ -42,22 +42,84 @@ static bool tags_change(const json_t *lv, bool removes)
 	return true;
 }
 
+/* ---- the risks of the nodes' setup, which are named by their kind ---- */
+
+/* Returns a new array of the "KIND:SUBJECT" that are present, or with @removes accepted. */
+static json_t *setup_risks(const json_t *view, enum finding_id id, bool removes)
+{
+	static const char *const lists[] = { "problems", "notices" };
+	const char *kind = finding_kind(id);
+	json_t *risks = json_array();
+
+	DOC_EACH(risk, removes ? doc_get(view, "accepted_risks") : NULL)
+		if (!strncmp(doc_string(risk), kind, strlen(kind)) &&
+		    doc_string(risk)[strlen(kind)] == ':')
+			doc_append(risks, json_incref(risk));
+	for (size_t i = 0; !removes && i < CM_ARRAY_COUNT(lists); i++)
+		DOC_EACH(entry, doc_get(view, lists[i]))
+			if (doc_is(entry, "kind", kind) && finding_class(id) == CLASS_RISK)
+				(void)json_array_extend(risks, doc_get(entry, "risks"));
+	return risks;
+}
+
+/* On every started VG, so that it outlasts the removal of one. */
+static bool setup_tags_change(const json_t *view, enum finding_id id, bool removes)
+{
+	json_auto_t *risks = setup_risks(view, id, removes);
+	struct words command = { 2, { "vgchange", "-qq" } };
+	json_auto_t *options = json_array();
+
+	DOC_EACH(risk, risks) {
+		json_t *option = json_sprintf("--%stag=" POLICY_TAG_ACCEPT "%s",
+					      removes ? "del" : "add", doc_string(risk));
+
+		word_add(&command, doc_string(doc_append(options, option)));
+	}
+	DOC_EACH(vg, doc_get(view, "vgs"))
+		word_add(&command, doc_text(vg, "name"));
+	if (json_array_size(risks) && !command_run(&command))
+		return false;
+	printf("%s: accepted risks: %s.\n", finding_kind(id),
+	       removes ? "none" : doc_list(risks, SIZE_MAX).text);
+	return true;
+}
+
+/* NULL, or why @name is refused. */
+static const char *refusal(const json_t *view, const char *name, bool removes)
+{
+	const json_t *lv = lv_find(view, name_as_lv(name).text);
+	enum finding_id id = finding_of(name);
+	json_auto_t *risks = NULL;
+
+	if (lv)
+		return removes || doc_get(lv, "risks") ? NULL : "has no risk to accept";
+	if (!id)
+		return "is no known mirror or snapshot";
+	if (!json_array_size(doc_get(view, "vgs")))
+		return "can be accepted only while a shared VG is started";
+	risks = setup_risks(view, id, false);
+	return removes || json_array_size(risks) ? NULL : "is no present risk of a node's setup";
+}
+
 int verb_accept_risk(const struct call *call, struct cm_errmsg *err)
 {
 	json_auto_t *view = NULL;
 	int r = cluster_view_get(&view, err);
 
 	for (char **name = call->names; !r && *name; name++) {
-		const json_t *lv = lv_find(view, name_as_lv(*name).text);
+		const char *why = refusal(view, *name, call->removes);
 
-		if (lv && (call->removes || doc_get(lv, "risks")))
+		if (!why)
 			continue;
-		cm_err_set(err, "%s %s; see cmirrorctl cluster", *name,
-			   lv ? "has no risk to accept" : "is no known mirror or snapshot");
+		cm_err_set(err, "%s %s; see cmirrorctl cluster", *name, why);
 		return -ENOENT;
 	}
-	for (char **name = call->names; !r && *name; name++)
-		if (!tags_change(lv_find(view, name_as_lv(*name).text), call->removes))
+	for (char **name = call->names; !r && *name; name++) {
+		const json_t *lv = lv_find(view, name_as_lv(*name).text);
+
+		if (lv ? !tags_change(lv, call->removes) :
+			 !setup_tags_change(view, finding_of(*name), call->removes))
 			return EXIT_FAILED;
+	}
 	return r;
 }

@@ -59,6 +59,13 @@ static void problems_print(const struct printer *p)
 			screen_note(p->screen, 2, INK_PLAIN, "LVs: %s",
 				    names(p, doc_get(problem, "lvs")).text);
 	}
+	DOC_EACH(notice, doc_get(p->view, "notices")) {
+		screen_note(p->screen, 0, INK_PLAIN, "%s: %s", notice_label(notice),
+			    doc_text(notice, "text"));
+		if (!doc_flag(notice, "accepted"))
+			screen_note(p->screen, 2, INK_PLAIN, "Advice: %s",
+				    doc_text(notice, "advice"));
+	}
 }
 
 /* From { n1: ok, n2: ok, n3: hung }: "n1, n2 ok; n3 hung". */

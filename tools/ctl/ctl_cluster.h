@@ -11,6 +11,7 @@ void print_cluster(const struct screen *screen, const json_t *view, bool shows_a
 /* ctl_health.c */
 enum plugin_state print_cluster_plugin(FILE *out, const json_t *view);
 const char *severity_label(const char *word);	/* "CRITICAL" */
+const char *notice_label(const json_t *notice);
 /* As overview_get(), with the 3 s counted from the start of this process. */
 int cluster_view_get(json_t **view, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The same, but it gives busy nodes 6 s more. */

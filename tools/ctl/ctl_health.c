@@ -132,6 +132,19 @@ const char *severity_label(const char *word)
 	return state_name[state_of(word)];
 }
 
+const char *notice_label(const json_t *notice)
+{
+	return doc_flag(notice, "accepted") ? "ACCEPTED" : "NOTICE";
+}
+
+static void detail_put(FILE *out, const char *label, const json_t *problem)
+{
+	fprintf(out, "\n%s: ", label);
+	text_put(out, doc_text(problem, "text"), "|");
+	fputs(". Advice: ", out);
+	text_put(out, doc_text(problem, "advice"), "|");
+}
+
 static void count_put(FILE *out, const json_t *items, const char *label, const char *key,
 		      const char *value)
 {
@@ -150,12 +163,10 @@ enum plugin_state print_cluster_plugin(FILE *out, const json_t *view)
 	count_put(out, doc_get(view, "nodes"), "nodes_up", "state", "up");
 	count_put(out, doc_get(view, "arrays"), "arrays_ok", "state", "ok");
 	count_put(out, doc_get(view, "mirrors"), "mirrors_in_sync", "health", "in-sync");
-	DOC_EACH(problem, doc_get(view, "problems")) {
-		fprintf(out, "\n%s: ", severity_label(doc_text(problem, "severity")));
-		text_put(out, doc_text(problem, "text"), "|");
-		fputs(". Advice: ", out);
-		text_put(out, doc_text(problem, "advice"), "|");
-	}
+	DOC_EACH(problem, doc_get(view, "problems"))
+		detail_put(out, severity_label(doc_text(problem, "severity")), problem);
+	DOC_EACH(notice, doc_get(view, "notices"))
+		detail_put(out, notice_label(notice), notice);
 	fputc('\n', out);
 	return state_of(doc_text(view, "health"));
 }

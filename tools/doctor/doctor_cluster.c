@@ -37,6 +37,13 @@ bool judge_node(const struct judge *j, unsigned int nr, struct node *node)
 	return *node->name;
 }
 
+const char *judge_nodeid(const struct judge *j)
+{
+	const char *id = fact_get(j->facts, SOURCE_CMAP, "runtime.votequorum.this_node_id");
+
+	return *id ? id : fact_get(j->facts, SOURCE_CLVMD, "nodeid");
+}
+
 static void nodelist_judge(struct judge *j)
 {
 	unsigned int count;
@@ -63,7 +70,7 @@ void check_corosync(struct judge *j)
 	uint64_t token_ms = fact_number(j->facts, SOURCE_CMAP, "runtime.config.totem.token");
 
 	if (judge_is_alone(j)) {
-		judge_warning(j, "there is no " DOCTOR_COROSYNC_CONF ": this node is alone\nfor a "
+		judge_warning(j, "there is no " COROSYNC_CONF_FILE ": this node is alone\nfor a "
 			      "cluster write one, the same on all nodes; see cmirror(7)");
 		return;
 	}
@@ -85,25 +92,15 @@ void check_corosync(struct judge *j)
 
 /* ---- quorum ---- */
 
-static void rules_judge(struct judge *j, unsigned int node_count, uint64_t listed_votes)
+static void rules_judge(struct judge *j, struct votes *votes)
 {
 	const char *flags = fact_get(j->facts, SOURCE_QUORUM, "Flags");
-	uint64_t expected = fact_number(j->facts, SOURCE_QUORUM, "Expected votes");
 
-	if (strstr(flags, "2Node") && !strstr(flags, "WaitForAll"))
-		judge_warning(j, "two_node without wait_for_all: after a network split, the nodes "
-			      "fence each other after every boot\nremove wait_for_all: "
-			      "0" EVERYWHERE);
-	if (node_count == 2 && expected == 2 && !strstr(flags, "2Node") &&
-	    !strstr(flags, "AutoTieBreaker"))
-		judge_warning(j, "when one of the two nodes fails, the other has no quorum\nset "
-			      "quorum.two_node: 1" EVERYWHERE ", or add a quorum device");
-	if (expected < listed_votes && !strstr(flags, "LastManStanding") &&
-	    !strstr(flags, "AllowDownscale"))
-		judge_warning(j, "%" PRIu64 " votes are expected, and the nodes have %" PRIu64
-			      ": two parts of the cluster can both have quorum\ncorosync-"
-			      "quorumtool -e %" PRIu64 ", before the others are started", expected,
-			      listed_votes, listed_votes);
+	votes->is_two_node = strstr(flags, "2Node");
+	votes->waits_for_all = strstr(flags, "WaitForAll");
+	votes->has_tie_breaker = strstr(flags, "AutoTieBreaker");
+	votes->may_shrink = strstr(flags, "LastManStanding") || strstr(flags, "AllowDownscale");
+	votes_judge(JUDGE_SINK(j), votes);
 }
 
 void check_quorum(struct judge *j)
@@ -135,10 +132,10 @@ void check_quorum(struct judge *j)
 	if (!fact_is(j->facts, SOURCE_QUORUM, "Quorate", "Yes"))
 		judge_problem(j, "no quorum: %s\nbring back %s, or the network between", tally,
 			      away.count ? away.text : "the quorum device");
-	else if (away.count || votes < expected)
+	else if (away.count)
 		judge_warning(j, "%s%s\nbring back %s", tally,
-			      votes <= needed ? ": none to spare" : "",
-			      away.count ? away.text : "the quorum device");
-	rules_judge(j, count, listed_votes);
+			      votes <= needed ? ": none to spare" : "", away.text);
+	rules_judge(j, &(struct votes){ count, count - away.count, listed_votes, votes, expected,
+					.needed = needed });
 	judge_ok(j, "%s", tally);
 }

@@ -3,14 +3,34 @@
  * doctor_dlm.c - dlm_controld, and whether it can fence. No agent is run: only a node
  * that was really switched off shows that one works.
  */
+#include <stdlib.h>
 #include <string.h>
 
 #include "tools/doctor/doctor_heartbeat.h"
 #include "tools/doctor/doctor_judge.h"
 
+#define TARGETS_MAX 128u
+
 static bool is_off(const struct judge *j, const char *option)
 {
 	return *fact_get(j->facts, SOURCE_DLM_CONFIG, option) == '0';
+}
+
+/* A node that has failed or awaits fencing is not connected either. */
+void judge_dlm_ports(struct judge *j)
+{
+	struct node node;
+
+	if (*fact_get(j->facts, SOURCE_DLM_STATUS, "fence"))
+		return;
+	for (unsigned int nr = 0; judge_node(j, nr, &node); nr++) {
+		const struct object *port = fact_find(j->facts, SOURCE_DLM_PORTS, "blocked",
+						      node.id);
+
+		if (port && node.is_member)
+			dlm_port_say(JUDGE_SINK(j), node.name,
+				     (uint32_t)object_number(port, "port"));
+	}
 }
 
 void check_dlm(struct judge *j)
@@ -29,6 +49,7 @@ void check_dlm(struct judge *j)
 	}
 	if (!judge_needs_cluster(j) || !judge_daemon(j, &dlm))
 		return;
+	judge_dlm_ports(j);
 	FACT_EACH(lockspace, j->facts, SOURCE_LOCKSPACES, "lockspace") {
 		names_add(&all, object_get(lockspace, "lockspace"));
 		if (!object_number(lockspace, "is_running"))
@@ -44,7 +65,7 @@ void check_dlm(struct judge *j)
 		if (is_off(j, needed[i]))
 			judge_warning(j, "%s is 0: a node without quorum acts as if it had "
 				      "quorum\nremove it "
-				      "from " DOCTOR_DLM_CONF "; dlm_tool reload_config",
+				      "from " DLM_CONF_FILE "; dlm_tool reload_config",
 				      needed[i]);
 	if (judge_wants(j, SOURCE_LOCKSPACES, "the lockspaces"))
 		judge_ok(j, "lockspaces: %s", all.count ? all.text : "none");
@@ -57,7 +78,7 @@ static void off_tell(struct judge *j, const char *option)
 	char allowed[WORD_BYTES];
 
 	word_get(fact_get(j->facts, SOURCE_CONF, "words"), "allow_no_fencing", allowed);
-	judge_problem(j, "%s is 0: %s\nconfigure fencing in " DOCTOR_DLM_CONF " on all nodes, see "
+	judge_problem(j, "%s is 0: %s\nconfigure fencing in " DLM_CONF_FILE " on all nodes, see "
 		      "dlm.conf(5), and restart the cluster", option,
 		      *allowed == '1' ? "a node that hangs and wakes up again destroys data" :
 					"no mirror is activated");
@@ -81,41 +102,20 @@ static void pending_judge(struct judge *j)
 			      "node is off: dlm_tool fence_ack %.*s", name, len, line);
 }
 
-static void agent_judge(struct judge *j, const struct object *agent)
+static void devices_judge(struct judge *j)
 {
-	const char *path = object_get(agent, "agent"), *slash = strrchr(path, '/');
-	const char *name = slash ? slash + 1 : path, *helper = object_get(agent, "helper");
-
-	if (!object_number(agent, "is_found"))
-		judge_problem(j, "the fence agent %s is not installed: when a node dies, the "
-			      "others wait indefinitely\ninstall it, or name another "
-			      "in " DOCTOR_DLM_CONF, path);
-	else if (*helper && !object_number(agent, "has_helper"))
-		judge_problem(j, "the fence agent %s needs %s: when a node dies, the others wait "
-			      "indefinitely\ninstall %s", path, helper, helper);
-	else if (!strcmp(name, "true") || !strcmp(name, "fence_dummy"))
-		judge_problem(j, "the fence agent %s stops no node: one that hangs and wakes up "
-			      "again destroys data\nname a real one in " DOCTOR_DLM_CONF, path);
-	else if (!strcmp(name, "dlm_stonith") && !judge_process(j, "pacemaker-fence") &&
-		 fact_is_got(j->facts, SOURCE_PROCESSES))
-		judge_problem(j, "fencing is left to Pacemaker, which does not run: when a node "
-			      "dies, the others wait indefinitely\nstart it, with a fence device; "
-			      "or name an agent in " DOCTOR_DLM_CONF);
-}
-
-static void connections_judge(struct judge *j)
-{
-	struct names without = { .count = 0 };
+	bool has_pacemaker = judge_process(j, "pacemaker-fence") ||
+			     !fact_is_got(j->facts, SOURCE_PROCESSES);
+	struct fence_target targets[TARGETS_MAX];
 	struct node node;
+	size_t count = 0;
 
-	if (fact_find(j->facts, SOURCE_DLM_CONF, "is_for_all", "1"))
-		return;
-	for (unsigned int nr = 0; judge_node(j, nr, &node); nr++)
-		if (!fact_find(j->facts, SOURCE_DLM_CONF, "connect", node.id))
-			names_add(&without, node.name);
-	if (without.count)
-		judge_problem(j, "no fence device is connected to %s\nadd a line \"connect DEVICE "
-			      "node=ID\" for each to " DOCTOR_DLM_CONF, without.text);
+	for (unsigned int nr = 0; count < TARGETS_MAX && judge_node(j, nr, &node); nr++)
+		if (strcmp(node.id, judge_nodeid(j)) != 0)
+			targets[count++] = (struct fence_target){
+				(uint32_t)strtoul(node.id, NULL, 10), node.name };
+	fence_devices_judge(JUDGE_SINK(j), &j->facts->of[SOURCE_DLM_CONF].said, targets, count,
+			    has_pacemaker);
 }
 
 void check_fencing(struct judge *j)
@@ -135,17 +135,15 @@ void check_fencing(struct judge *j)
 	if (is_off(j, "enable_startup_fencing"))
 		off_tell(j, "enable_startup_fencing");
 	pending_judge(j);
-	if (!judge_wants(j, SOURCE_DLM_CONF, DOCTOR_DLM_CONF))
+	if (!judge_wants(j, SOURCE_DLM_CONF, DLM_CONF_FILE))
 		return;
 	FACT_EACH(agent, j->facts, SOURCE_DLM_CONF, "agent") {
 		const char *name = object_get(agent, "agent");
 
-		if (fact_find(j->facts, SOURCE_DLM_CONF, "agent", name) != agent)
-			continue;	/* one agent for many devices */
-		names_add(&agents, name);
-		agent_judge(j, agent);
+		if (fact_find(j->facts, SOURCE_DLM_CONF, "agent", name) == agent)
+			names_add(&agents, name);	/* one agent may serve many devices */
 	}
-	connections_judge(j);
+	devices_judge(j);
 	if (judge_needs(j, SOURCE_DLM_CONFIG, "dlm_controld"))
 		judge_ok(j, "on, by %s (not tried)", agents.text);
 }

@@ -95,6 +95,7 @@ static const struct source_def sources[SOURCE_COUNT] = {
 	[SOURCE_SNAPSHOTS] = { { .look = look_snapshots }, "=", NULL },
 	[SOURCE_HEARTBEAT] = { { .look = look_heartbeat }, "=", NULL },
 	[SOURCE_QUEUEING] = { { .look = look_queueing }, "=", NULL },
+	[SOURCE_DLM_PORTS] = { { .look = look_dlm_ports }, "=", NULL },
 	[SOURCE_HEALTH] = { { .look = look_health }, "=", NULL },
 	[SOURCE_CMAP] = { PROGRAM("corosync-cmapctl"), "=", "totem.version" },
 	[SOURCE_QUORUM] = { PROGRAM("corosync-quorumtool", "-s", "-i"), ":", "Quorate" },

@@ -8,10 +8,8 @@
 
 #include <stdio.h>
 
+#include "lib/report/prerequisites.h"
 #include "lib/report/report.h"
-
-#define DOCTOR_COROSYNC_CONF	"/etc/corosync/corosync.conf"
-#define DOCTOR_DLM_CONF		"/etc/dlm/dlm.conf"
 
 /* Of other programs the keys are theirs; ours are named at the look_*() below. */
 enum source {
@@ -43,6 +41,7 @@ enum source {
 	SOURCE_SNAPSHOTS,
 	SOURCE_HEARTBEAT,	/* doctor_heartbeat.h */
 	SOURCE_QUEUEING,	/* doctor_queueing.h */
+	SOURCE_DLM_PORTS,
 	SOURCE_HEALTH,		/* last: beside the others, it could miss its deadline */
 	SOURCE_COUNT
 };
@@ -108,12 +107,9 @@ int look_lockspaces(FILE *out);
  * the last change
  */
 int look_conf(FILE *out);
-/*
- * agent=PROGRAM [helper=PROGRAM that it runs, has_helper] is_found is_for_all; connect=NODEID.
- * Never an argument: they hold passwords.
- */
+/* Those of fence_devices_look() and dlm_ports_look(). */
 int look_dlm_conf(FILE *out);
-void look_dlm_conf_in(FILE *in, FILE *out);
+int look_dlm_ports(FILE *out);
 /* command=NAME path is_ours: as PATH finds them */
 int look_commands(FILE *out);
 /* mirror=DM_NAME is_suspended; and of what lies on one: use=mount|swap|fstab where type options on.
@@ -126,7 +122,10 @@ void look_legs_in(const struct report *report, FILE *out);
 int look_witness(FILE *out);
 /* snapshot=VG/LV is_critical text remedy; the texts are empty if it is healthy */
 int look_snapshots(FILE *out);
-/* summary; problem=KIND severity text advice */
+/*
+ * summary; problem|notice|accepted_notice=KIND severity text advice, and a key KIND:SUBJECT for
+ * each of its risks; accepted=KIND:SUBJECT
+ */
 int look_health(FILE *out);
 
 #endif

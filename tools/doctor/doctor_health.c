@@ -1,8 +1,19 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* doctor_health.c - the problems of the cluster view, so that the doctor never says less. */
+#include <string.h>
+
 #include "lib/daemon/paths.h"
 #include "lib/report/overview/overview.h"
 #include "tools/doctor/doctor_judge.h"
+
+static void entry_print(FILE *out, const char *key, const json_t *entry)
+{
+	(void)fprintf(out, "\n%s=%s\nseverity=%s\ntext=%s\nadvice=%s\n", key,
+		      doc_text(entry, "kind"), doc_text(entry, "severity"), doc_text(entry, "text"),
+		      doc_text(entry, "advice"));
+	DOC_EACH(risk, doc_get(entry, "risks"))
+		(void)fprintf(out, "%s=1\n", doc_string(risk));
+}
 
 int look_health(FILE *out)
 {
@@ -18,9 +29,12 @@ int look_health(FILE *out)
 		if (doc_get(vg, "fence_after") && !doc_number(vg, "fence_after"))
 			(void)fprintf(out, "\nnever_fences=%s\n", doc_text(vg, "name"));
 	DOC_EACH(problem, doc_get(view, "problems"))
-		(void)fprintf(out, "\nproblem=%s\nseverity=%s\ntext=%s\nadvice=%s\n",
-			      doc_text(problem, "kind"), doc_text(problem, "severity"),
-			      doc_text(problem, "text"), doc_text(problem, "advice"));
+		entry_print(out, "problem", problem);
+	DOC_EACH(notice, doc_get(view, "notices"))
+		entry_print(out, doc_flag(notice, "accepted") ? "accepted_notice" : "notice",
+			    notice);
+	DOC_EACH(risk, doc_get(view, "accepted_risks"))
+		(void)fprintf(out, "\naccepted=%s\n", doc_string(risk));
 	return 0;
 }
 
@@ -29,8 +43,49 @@ enum verdict verdict_of(enum severity severity)
 	return severity == SEVERITY_CRITICAL ? VERDICT_PROBLEM : VERDICT_WARNING;
 }
 
+struct risk {
+	char text[sizeof((struct finding){ 0 }.risk)];
+};
+
+static struct risk risk_of(const struct judge *j, enum finding_id id, const char *subject)
+{
+	struct risk risk;
+
+	(void)snprintf(risk.text, sizeof(risk.text), "%.30s:%.60s", finding_kind(id),
+		       subject ?: judge_nodeid(j));
+	return risk;
+}
+
+bool judge_view_has(const struct judge *j, enum finding_id id)
+{
+	return *fact_get(j->facts, SOURCE_HEALTH, risk_of(j, id, NULL).text);
+}
+
+void judge_finding(struct judge *j, enum finding_id id, const char *subject, const char *text,
+		   const char *advice)
+{
+	struct risk risk = risk_of(j, id, subject);
+	struct findings *all = j->findings;
+	size_t before = all->count;
+
+	if (fact_find(j->facts, SOURCE_HEALTH, "accepted", risk.text))
+		judge_ok(j, "accepted: %s", text);
+	else
+		judge_say(j, verdict_of(finding_severity(id)), "%s\n%s", text, advice);
+	if (all->count > before)
+		memcpy(all->at[before].risk, risk.text, sizeof(risk.text));
+}
+
+void judge_own_finding(void *j, enum finding_id id, const char *text, const char *advice)
+{
+	judge_finding(j, id, NULL, text, advice);
+}
+
 static void problem_say(struct judge *j, const struct object *problem)
 {
+	for (size_t i = 0; i < j->findings->count; i++)
+		if (*j->findings->at[i].risk && *object_get(problem, j->findings->at[i].risk))
+			return;		/* its own check has said it */
 	judge_say(j, verdict_of(severity_of(object_get(problem, "severity"))), "%s\n%s",
 		  object_get(problem, "text"), object_get(problem, "advice"));
 }
@@ -67,6 +122,8 @@ void check_health(struct judge *j)
 		if (id != FINDING_LOG_AT_RISK && (!has_problem || finding_class(id) == CLASS_RISK))
 			problem_say(j, problem);
 	}
+	FACT_EACH(notice, j->facts, SOURCE_HEALTH, "notice")
+		problem_say(j, notice);
 	if (fact_next(j->facts, SOURCE_HEALTH, "problem", NULL))
 		judge_skip(j, "see above, and cmirrorctl cluster");
 	judge_ok(j, "%s", fact_get(j->facts, SOURCE_HEALTH, "summary"));

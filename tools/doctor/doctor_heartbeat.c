@@ -198,6 +198,7 @@ void check_heartbeat_dlm(struct judge *j)
 	else if (strcmp(get(j, "state"), "member"))
 		judge_warning(j, "this node is %s: %s\nsee journalctl -u cmirror-dlmd",
 			      get(j, "state"), get(j, "reason"));
+	judge_dlm_ports(j);
 	EACH(lockspace, "lockspace") {
 		names_add(&all, object_get(lockspace, "lockspace"));
 		if (*object_get(lockspace, "waiting_for"))

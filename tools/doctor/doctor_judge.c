@@ -92,8 +92,7 @@ static void CM_PRINTF(3, 0) say(struct judge *j, enum verdict verdict, const cha
 	if (cure)
 		*cure++ = '\0';
 	finding = &all->at[all->count++];
-	finding->check = j->check;
-	finding->verdict = verdict;
+	*finding = (struct finding){ .check = j->check, .verdict = verdict };
 	text_set(finding->text, text);
 	text_set(finding->cure, cure ? cure : "");
 	free(text);

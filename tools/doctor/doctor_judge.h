@@ -27,6 +27,7 @@ struct finding {
 	enum verdict verdict;
 	char text[FINDING_BYTES];	/* printable ASCII, as is the cure */
 	char cure[FINDING_BYTES];	/* never "" of a warning or problem, else always */
+	char risk[96];			/* "KIND:SUBJECT" if the cluster view has it too, or "" */
 };
 
 /* Zero at first. Those of a check stand together, and each check has one at least. */
@@ -61,6 +62,9 @@ void judge_say(struct judge *j, enum verdict verdict, const char *fmt, ...) CM_P
 #define judge_skip(j, ...)	judge_say(j, VERDICT_SKIPPED, __VA_ARGS__)
 #define judge_warning(j, ...)	judge_say(j, VERDICT_WARNING, __VA_ARGS__)
 #define judge_problem(j, ...)	judge_say(j, VERDICT_PROBLEM, __VA_ARGS__)
+
+/* Says the findings of lib/report/prerequisites.h, which concern this node. */
+#define JUDGE_SINK(j) (&(struct finding_sink){ judge_own_finding, (j) })
 
 /* Has @source answered? If not, the check is skipped: another one says why. @who: as people say. */
 bool judge_needs(struct judge *j, enum source source, const char *who);
@@ -110,9 +114,13 @@ struct node {
 /* Node @nr of corosync's list, from 0; false behind the last one. */
 bool judge_node(const struct judge *j, unsigned int nr, struct node *node);
 
+/* This node's id, or "". */
+const char *judge_nodeid(const struct judge *j);
+
 void check_corosync(struct judge *j);
 void check_quorum(struct judge *j);
 /* ---- doctor_dlm.c ---- */
+void judge_dlm_ports(struct judge *j);
 void check_dlm(struct judge *j);
 void check_fencing(struct judge *j);
 /* ---- doctor_lvm.c ---- */
@@ -136,6 +144,12 @@ void check_conf(struct judge *j);
 void check_machine_id(struct judge *j);
 /* ---- doctor_health.c ---- */
 enum verdict verdict_of(enum severity severity);
+/* With the table's verdict, unless it is accepted for @subject, a setting; NULL = this node. */
+void judge_finding(struct judge *j, enum finding_id id, const char *subject, const char *text,
+		   const char *advice);
+void judge_own_finding(void *j, enum finding_id id, const char *text, const char *advice);
+/* Does the cluster view have this finding for this node, accepted or not? */
+bool judge_view_has(const struct judge *j, enum finding_id id);
 void check_logs(struct judge *j);
 void check_health(struct judge *j);
 /* ---- doctor_legs.c ---- */

@@ -22,8 +22,6 @@
 #include "lib/daemon/pidfile.h"
 #include "tools/doctor/doctor_facts.h"
 
-#define DAEMON_PATH	"/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-
 const char *look_text(char *text, size_t size, const char *fmt, ...)
 {
 	char path[PATH_MAX];
@@ -122,7 +120,7 @@ int look_machine(FILE *out)
 
 	if (!uname(&uts))
 		fprintf(out, "kernel=%s\n", uts.release);
-	fprintf(out, "has_corosync_conf=%d\n", !access(DOCTOR_COROSYNC_CONF, F_OK));
+	fprintf(out, "has_corosync_conf=%d\n", !access(COROSYNC_CONF_FILE, F_OK));
 	fprintf(out, "has_systemd=%d\n", !access("/run/systemd/system", F_OK));
 	field_print(out, "available_kib", look_text(text, sizeof(text), "/proc/meminfo"),
 		    "MemAvailable:");
@@ -136,9 +134,6 @@ int look_machine(FILE *out)
 	fprintf(out, "has_stock=%d\n", !access("/sys/module/dm_log_userspace", F_OK));
 	return 0;
 }
-
-/* A lockspace's status is 0 from its stop, and has this bit when it has recovered. */
-#define DLM_RS_DONE	0x40ul
 
 int look_lockspaces(FILE *out)
 {
@@ -189,24 +184,6 @@ int look_conf(FILE *out)
 
 /* ---- programs ---- */
 
-/* As execvp() would with @search for its PATH. */
-static bool program_find(const char *name, const char *search, char path[PATH_MAX])
-{
-	struct stat st;
-	int len;
-
-	if (strchr(name, '/'))
-		search = "";
-	for (;; search += len + 1) {
-		len = (int)strcspn(search, ":");
-		(void)snprintf(path, PATH_MAX, "%.*s%s%s", len, search, len ? "/" : "", name);
-		if (!stat(path, &st) && S_ISREG(st.st_mode) && !access(path, X_OK))
-			return true;
-		if (!search[len])
-			return false;
-	}
-}
-
 int look_commands(FILE *out)
 {
 	static const char *const names[] = {
@@ -228,70 +205,36 @@ int look_commands(FILE *out)
 	return 0;
 }
 
-/* ---- dlm.conf ---- */
+/* ---- the DLM ---- */
 
-/* These fail without it, and Debian's package of them does not bring it along. */
-static bool needs_ipmitool(const char *agent, const char *line)
+static void reply_print(FILE *out, struct reply *reply)
 {
-	static const char *const names[] = {
-		"fence_ipmilan", "fence_ipmilanplus", "fence_idrac", "fence_imm", "fence_ilo3",
-		"fence_ilo4", "fence_ilo5",
-	};
-	const char *slash = strrchr(agent, '/');
+	for (size_t i = 0; i < reply->count; i++) {
+		const struct object *object = &reply->object[i];
 
-	for (size_t i = 0; i < CM_ARRAY_COUNT(names); i++)
-		if (!strcmp(slash ? slash + 1 : agent, names[i]))
-			return !strstr(line, "ipmitool_path=") && !strstr(line, "ipmitool-path=");
-	return false;
-}
-
-static void agent_print(FILE *out, const char *agent, const char *line, bool is_for_all)
-{
-	char path[PATH_MAX];
-
-	fprintf(out, "agent=%s\n", agent);
-	if (needs_ipmitool(agent, line))
-		fprintf(out, "helper=ipmitool\nhas_helper=%d\n",
-			program_find("ipmitool", DAEMON_PATH, path));
-	fprintf(out, "is_found=%d\nis_for_all=%d\n\n", program_find(agent, DAEMON_PATH, path),
-		is_for_all);
-}
-
-void look_dlm_conf_in(FILE *in, FILE *out)
-{
-	char *line = NULL, agent[256];
-	bool has_agent = false;
-	unsigned int nodeid;
-	const char *node;
-	size_t size = 0;
-
-	while (in && getline(&line, &size, in) > 0) {
-		bool is_for_all = sscanf(line, "fence_all %255s", agent) == 1;
-
-		node = strstr(line, "node=");
-		if (is_for_all || sscanf(line, "device %*s %255s", agent) == 1) {
-			agent_print(out, agent, line, is_for_all);
-			has_agent = true;
-		} else if (!strncmp(line, "connect", 7) && node &&
-			   sscanf(node, "node=%10u", &nodeid) == 1) {
-			fprintf(out, "connect=%u\n\n", nodeid);
-		}
+		for (size_t p = 0; p < object->count; p++)
+			fprintf(out, "%s=%s\n", object->pair[p].key, object->pair[p].value);
+		fputc('\n', out);
 	}
-	free(line);
-	if (!has_agent)	/* dlm_controld's default */
-		agent_print(out, "dlm_stonith", "", true);
+	reply_free(reply);
 }
 
 int look_dlm_conf(FILE *out)
 {
-	FILE *in = fopen(DOCTOR_DLM_CONF, "re");
+	struct reply devices = { .count = 0 };
+	int r = fence_devices_look(false, &devices);
 
-	if (!in && errno != ENOENT) {
-		fprintf(out, DOCTOR_DLM_CONF ": %s\n", cm_strerror(-errno));
-		return 1;
-	}
-	look_dlm_conf_in(in, out);
-	if (in)
-		(void)fclose(in);
+	reply_print(out, &devices);
+	if (r)
+		fprintf(out, DLM_CONF_FILE ": %s\n", cm_strerror(r));
+	return r != 0;
+}
+
+int look_dlm_ports(FILE *out)
+{
+	struct reply blocked = { .count = 0 };
+
+	dlm_ports_look(&blocked);
+	reply_print(out, &blocked);
 	return 0;
 }

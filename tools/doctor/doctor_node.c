@@ -10,6 +10,7 @@
 #define AVAILABLE_MIN_KIB	(64u << 10)	/* for a repair: some runs of stock lvm */
 #define RUN_FULL_KIB		64u		/* below it an activation is refused */
 #define RUN_LOW_KIB		4096u
+#define UNITS_MAX		16u
 
 /* ---- daemons ---- */
 
@@ -72,6 +73,13 @@ void check_clvmd(struct judge *j)
 #define MODULE_INSTALL	"install cmirror-dkms " CM_VERSION " and the kernel's headers"
 #define STOCK_IS_SLOW	"mirrors ask cmirrord for each read and most writes"
 
+/* Only the view knows whether other nodes use the module. */
+static enum finding_id absence_of(const struct judge *j)
+{
+	return judge_view_has(j, FINDING_MODULE_MISSING) ? FINDING_MODULE_MISSING :
+							   FINDING_MODULE_UNUSED;
+}
+
 static void unloaded_judge(struct judge *j)
 {
 	bool is_wanted = fact_is(j->facts, SOURCE_CONF, "client", "module");
@@ -82,16 +90,20 @@ static void unloaded_judge(struct judge *j)
 			     has_stock ? STOCK_IS_SLOW :
 					 "dm-log-userspace is also missing, so no mirror can be "
 					 "active";
-	enum verdict verdict = is_wanted || !has_stock ? VERDICT_PROBLEM : VERDICT_WARNING;
+	bool is_installed = fact_is_got(j->facts, SOURCE_MODULE);
+	const char *cure = is_installed ? "modprobe dm-log-cmirror; look for a blacklist in "
+					  "/etc/modprobe.d" : MODULE_INSTALL;
+	char text[FINDING_BYTES];
 
-	if (fact_is_got(j->facts, SOURCE_MODULE) && !is_wanted && !judge_process(j, "cmirrord"))
+	(void)snprintf(text, sizeof(text), "%s%.100s: %s", is_installed ?
+		       "installed, but not loaded" : "not installed for kernel ",
+		       is_installed ? "" : kernel, effect);
+	if (is_installed && !is_wanted && !judge_process(j, "cmirrord"))
 		judge_skip(j, "installed; it is loaded when cmirrord starts");
-	else if (fact_is_got(j->facts, SOURCE_MODULE))
-		judge_say(j, verdict, "installed, but not loaded: %s\nmodprobe dm-log-cmirror; "
-			  "look for a blacklist in /etc/modprobe.d", effect);
+	else if (is_wanted || !has_stock)
+		judge_problem(j, "%s\n%s", text, cure);
 	else
-		judge_say(j, verdict, "not installed for kernel %s: %s\n" MODULE_INSTALL, kernel,
-			  effect);
+		judge_finding(j, absence_of(j), NULL, text, cure);
 }
 
 static void users_judge(struct judge *j)
@@ -107,8 +119,8 @@ static void users_judge(struct judge *j)
 			names_add(&without, lv_name_of(log).text);
 	}
 	if (without.count)
-		judge_warning(j, "loaded, but not used by %s\nwhen convenient: lvchange -aln, then "
-			      "lvchange -aly", without.text);
+		finding_say(JUDGE_SINK(j), absence_of(j), "when convenient: lvchange -aln, then "
+			    "lvchange -aly", "loaded, but not used by %s", without.text);
 }
 
 void check_module(struct judge *j)
@@ -204,8 +216,9 @@ void check_boot(struct judge *j)
 {
 	const struct object *unit = fact_find(j->facts, SOURCE_UNITS, "Id", "cmirrord.service");
 	const struct reply *units = &j->facts->of[SOURCE_UNITS].said;
-	struct names off = { .count = 0 };
+	struct boot_unit used[UNITS_MAX];
 	const char *id, *state;
+	size_t count = 0;
 
 	if (!fact_number(j->facts, SOURCE_MACHINE, "has_systemd")) {
 		judge_skip(j, "no systemd");
@@ -226,16 +239,14 @@ void check_boot(struct judge *j)
 		judge_skip(j, "Pacemaker runs, and may be what starts the daemons");
 		return;
 	}
-	for (size_t i = 0; i < units->count; i++) {
+	for (size_t i = 0; i < units->count && count < UNITS_MAX; i++) {
 		id = object_get(&units->object[i], "Id");
 		state = object_get(&units->object[i], "UnitFileState");
 		if (judge_is_unit_unused(j, id))
 			continue;
-		if (*id && (is_ours(id) || !judge_is_alone(j)) && strcmp(state, "enabled"))
-			names_add(&off, id);
+		if (*id && (is_ours(id) || !judge_is_alone(j)))
+			used[count++] = (struct boot_unit){ id, !strcmp(state, "enabled") };
 	}
-	if (off.count)
-		judge_warning(j, "not enabled: %s\nsystemctl enable each, unless this node is to "
-			      "stay out after a boot", off.text);
+	boot_judge(JUDGE_SINK(j), used, count);
 	judge_ok(j, "the daemons are enabled");
 }

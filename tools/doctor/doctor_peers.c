@@ -130,20 +130,27 @@ static void values_judge(struct judge *j, const char *words)
 			      "that is intended");
 }
 
+static void setting_judge(struct judge *j, const char *key, const char *ours)
+{
+	enum finding_id id = setting_finding(key);
+	char its[WORD_BYTES], text[FINDING_BYTES];
+
+	FACT_EACH(peer, j->facts, SOURCE_PEERS, "peer") {
+		if (peer == own_peer(j) || !*about(peer, key, its) || !strcmp(ours, its))
+			continue;
+		(void)snprintf(text, sizeof(text), "%s is %s on %.100s, and %s here", key, its,
+			       object_get(peer, "name"), ours);
+		judge_finding(j, id, key, text, finding_advice(id, NULL, key).text);
+	}
+}
+
 static void others_judge(struct judge *j, const char *words)
 {
-	static const char *const keys[] = {
-		"allow_no_fencing", "daemon_return_timeout", "self_fence", "repair_delay",
-	};
-	char ours[WORD_BYTES], its[WORD_BYTES];
+	char key[WORD_BYTES], ours[WORD_BYTES];
+	int len;
 
-	FACT_EACH(peer, j->facts, SOURCE_PEERS, "peer")
-		for (size_t i = 0; peer != own_peer(j) && i < CM_ARRAY_COUNT(keys); i++)
-			if (*about(peer, keys[i], its) &&
-			    strcmp(word_get(words, keys[i], ours), its))
-				judge_warning(j, "%s is %s on %s, and %s here\nmake it the same, "
-					      "and restart cmirrord and clvmd where it has changed",
-					      keys[i], its, object_get(peer, "name"), ours);
+	for (; sscanf(words, " %63[^= ]=%63s%n", key, ours, &len) == 2; words += len)
+		setting_judge(j, key, ours);
 }
 
 void check_conf(struct judge *j)

@@ -12,6 +12,7 @@
 #include "daemons/clvmd/monitor/observe.h"
 #include "daemons/clvmd/monitor/runner.h"
 #include "daemons/clvmd/survey/inventory.h"
+#include "daemons/clvmd/survey/survey.h"
 #include "lib/activate/first_scan.h"
 #include "lib/device/dmdev.h"
 
@@ -100,6 +101,7 @@ static int monitor_run(struct work *w, struct cm_errmsg *err)
 	conf_take(&model, w->words ? w->words : "");
 	dmdev_log_to(NULL);	/* a device may be removed at any time */
 	first_scan_prepare();
+	survey_setup_start();
 	while (events_read(&observer)) {
 		uint64_t next_ms = planner_run(&model, cm_clock_ms()), now_ms;
 

@@ -111,14 +111,27 @@ void inventory_add(json_t *inventory, const struct mir *mir, struct marked_legs 
 		doc_set(lv, "move", move_of(mir->move));
 }
 
-static void acceptances_add(json_t *vg, const struct dm_config_node *lv)
+/* The accepted risks of an LV or VG, as a new set; NULL if there are none. */
+static json_t *acceptances_of(const struct dm_config_node *node)
 {
 	size_t len = strlen(POLICY_TAG_ACCEPT);
+	json_t *set = NULL;
 
-	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
-		if (tag->type == DM_CFG_STRING && !strncmp(tag->v.str, POLICY_TAG_ACCEPT, len))
-			doc_set_add(doc_child(doc_child(vg, "accepted"), lv->key),
-				    tag->v.str + len);
+	for (const struct dm_config_value *tag = mir_src_list(node, "tags"); tag; tag = tag->next) {
+		if (tag->type != DM_CFG_STRING || strncmp(tag->v.str, POLICY_TAG_ACCEPT, len) != 0)
+			continue;
+		set = set ?: json_object();
+		doc_set_add(set, tag->v.str + len);
+	}
+	return set;
+}
+
+static void acceptances_add(json_t *vg, const struct dm_config_node *lv)
+{
+	json_t *accepted = acceptances_of(lv);
+
+	if (accepted)
+		doc_set(doc_child(vg, "accepted"), lv->key, accepted);
 	if (mir_src_has_word(lv, "tags", POLICY_TAG_EXEMPT))
 		doc_set_number(doc_child(vg, "exempt"), lv->key, 1);
 }
@@ -185,6 +198,7 @@ void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_
 			doc_set_add(doc_child(vg, "domains"), domain_declared_by(*tag));
 	for (node = src->lvs ? src->lvs->child : NULL; node; node = node->sib)
 		acceptances_add(vg, node);
+	doc_set(vg, "accepted_setup", acceptances_of(src->vg));
 	policy_add(inventory, src, tree);
 	inventory_add_plain(inventory, src);
 }

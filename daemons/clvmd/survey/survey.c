@@ -66,11 +66,12 @@ static int csnapd_check(const char *socket, json_t *answer)
 	return ctl_client_call(socket, "status", 0, NULL, NULL, &ignored);
 }
 
+static struct report report;	/* too large for the stack */
+
 static void status_add(json_t *doc, struct checks *checks, const json_t *probes)
 {
 	const struct report_ask ask = { .socket = CMIRRORD_SOCKET, .is_brief = true,
 					.end_ms = checks->end_ms, .kernel_lock = INVENTORY_DIR };
-	static struct report report;
 	struct cm_errmsg ignored;
 	int r = report_get(&ask, &report, &ignored);
 
@@ -118,8 +119,10 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	survey_raid(doc, &raid);
 	survey_pvs(doc, &checks, probes);
 	survey_settings(doc, &checks);
-	if (is_clustered)
+	if (is_clustered) {
 		survey_daemons(doc, &checks);
+		survey_setup(doc, &checks, &report);
+	}
 	text = doc_pack(doc);
 	if (!text) {
 		cm_err_set(err, "no memory for the report");

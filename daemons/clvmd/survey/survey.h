@@ -5,6 +5,7 @@
 
 #include "daemons/clvmd/survey/checks.h"
 #include "daemons/clvmd/worker/work.h"
+#include "lib/cluster/membership.h"
 #include "lib/report/overview/overview.h"
 #include "lib/report/report.h"
 
@@ -14,6 +15,7 @@ extern const struct work_ops work_survey_ops;
 void survey_pvs_ask(struct checks *checks, const json_t *probes);
 void survey_settings_ask(struct checks *checks, const json_t *probes);
 void survey_daemons_ask(struct checks *checks);
+void survey_setup_ask(struct checks *checks);
 /* @own has no other check, because libdevmapper is for one thread. */
 void survey_raid_start(struct checks *own);
 
@@ -26,6 +28,13 @@ void survey_raid(json_t *doc, struct checks *own);
 void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes);
 void survey_settings(json_t *doc, struct checks *checks);
 void survey_daemons(json_t *doc, struct checks *checks);
+void survey_setup(json_t *doc, struct checks *checks, const struct report *report);
+
+/* When clvmd starts: notes which fence devices dlm_controld has loaded. */
+void survey_setup_start(void);
+/* The part of the check "corosync" that survey_setup() uses. */
+void survey_setup_cluster(json_t *answer, const struct nodelist *list,
+			  const struct membership *state);
 
 /*
  * Returns a new object with @load's value for each file in @dir that is named by a dm UUID. It is

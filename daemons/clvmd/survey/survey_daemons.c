@@ -15,14 +15,13 @@
 #include "lib/daemon/pidfile.h"
 #include "lib/device/array_id.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/report/prerequisites.h"
 
 #define LVMLOCKD_PIDFILE	"/run/lvmlockd.pid"
-#define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
 #define DLM_MEMBER_FORMAT	"/sys/kernel/config/dlm/cluster/spaces/clvmd/nodes/%s"
 #define DLM_RECOVERY_FORMAT	"/sys/kernel/dlm/lvm_%s/recover_status"
 #define DLM_UNIT_CGROUP		"/sys/fs/cgroup/system.slice/dlm.service"
 #define UNIT_LINK_PREFIX	"/run/systemd/units/invocation:"
-#define DLM_RS_DONE		0x40UL	/* fs/dlm/dlm_internal.h */
 
 json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt, ...)
 {
@@ -95,6 +94,7 @@ static int corosync_check(const char *unused, json_t *doc)
 					 (json_int_t)state.quorum, "tie_breaker",
 					 (json_int_t)state.tie_breaker));
 	links_judge(doc, state.links_down);
+	survey_setup_cluster(doc, &list, &state);
 	return 0;
 }
 
@@ -188,6 +188,7 @@ void survey_daemons_ask(struct checks *checks)
 	checks_add(checks, "corosync", corosync_check, NULL);
 	checks_add(checks, "dlm", dlm_control_check, DLMD_SOCKET);
 	checks_add(checks, "lvmlockd", lvmlockd_check, LVMLOCKD_PIDFILE);
+	survey_setup_ask(checks);
 }
 
 /* ---- the report ---- */

@@ -89,7 +89,7 @@ static json_t *view_make(struct merge *merge, const json_t *answers, uint64_t ti
 	doc_set_number(view, "time", time_s);
 	doc_set_text(view, "node", doc_text(json_array_get(answers, 0), "name"));
 	/* Members keep the order in which they were first set. */
-	doc_copy(view, NULL, "health", "summary", "problems", NULL);
+	doc_copy(view, NULL, "health", "summary", "problems", "notices", NULL);
 	merge_nodes(merge, answers);
 	doc_set(view, "nodes", doc_sorted(merge->nodes));
 	merge_vgs(merge);
@@ -99,6 +99,7 @@ static json_t *view_make(struct merge *merge, const json_t *answers, uint64_t ti
 	merge_volumes(merge, view);
 	merge_array_states(merge);
 	merge_findings(merge);
+	merge_setup(merge, view);
 	merge_domains(merge);
 	doc_set_number(view, "unprotected", merge_risks(merge));
 	merge_problems(merge, view);
@@ -124,6 +125,7 @@ static bool is_doubt(const json_t *problem)
 		FINDING_METADATA_UNREADABLE, FINDING_STOPPED, FINDING_PLAIN_LVM, FINDING_IO_HUNG,
 		FINDING_TABLE_MISMATCH, FINDING_SCRUB, FINDING_WITNESS, FINDING_COMMIT_WAITING,
 		FINDING_LOG_FAILED, FINDING_PV_MARKED_MISSING, FINDING_PV_SHORT,
+		FINDING_FENCING_MISSING, FINDING_PORT_BLOCKED,
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(ids); i++)

@@ -28,15 +28,18 @@ void merge_arrays(struct merge *merge);
 void merge_volumes(struct merge *merge, json_t *view);
 void merge_array_states(struct merge *merge);
 void merge_findings(struct merge *merge);
+/* Adds the accepted risks to @view. */
+void merge_setup(struct merge *merge, json_t *view);
 void merge_domains(struct merge *merge);
 /* What the loss of each array would do. Returns how many LVs have a layout that depends on one. */
 size_t merge_risks(struct merge *merge);
-/* Adds the problems, the health and the summary to @view. */
+/* Adds the problems, the notices, the health and the summary to @view. */
 void merge_problems(struct merge *merge, json_t *view);
 
 /*
  * Finds or adds the problem of @id and @cause. It has the sets "nodes", "arrays", "vgs", "lvs" and,
- * of these, "snapshots". Its "text" is later prefixed with the set that "subject" names.
+ * of these, "snapshots". Its "text" is later prefixed with the set that "subject" names. One
+ * that is "accepted", or whose severity is OK, becomes a notice.
  */
 json_t *problem_get(struct merge *merge, enum finding_id id, const char *cause);
 /* The same for a finding in a report, which may be from another release. */

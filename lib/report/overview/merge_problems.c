@@ -126,6 +126,10 @@ static json_t *entry_of(const json_t *problem)
 	doc_set(entry, "array", json_incref(json_array_get(arrays, 0)));
 	doc_set(entry, "nodes", doc_sorted(doc_get(problem, "nodes")));
 	doc_set(entry, "lvs", doc_sorted(doc_get(problem, "lvs")));
+	if (doc_get(problem, "risks")) {
+		doc_set(entry, "risks", doc_sorted(doc_get(problem, "risks")));
+		doc_copy(entry, problem, "accepted", NULL);
+	}
 	text_compose(entry, problem, arrays);
 	if (json_array_size(doc_get(entry, "lvs")) > 1 && *example && strstr(advice, example))
 		doc_printf(entry, "advice", "%s (likewise for the others)", advice);
@@ -155,15 +159,22 @@ static void healthy_summarize(json_t *view)
 void merge_problems(struct merge *merge, json_t *view)
 {
 	json_auto_t *in_order = json_object();
-	size_t count = json_object_size(merge->problems);
+	json_t *notices = doc_set(view, "notices", json_array());
 	const json_t *worst;
+	size_t count;
 
-	/* Within a severity, the problems of nodes and arrays precede their effects on LVs. */
-	DOC_EACH_MEMBER(problem, merge->problems)
+	DOC_EACH_MEMBER(problem, merge->problems) {
+		if (doc_flag(problem, "accepted") || !doc_number(problem, "severity")) {
+			doc_append(notices, entry_of(problem));
+			continue;
+		}
+		/* Within a severity, problems of nodes and arrays precede their effects on LVs. */
 		doc_set(in_order, merge_key("%" PRIu64 " %d %zu",
 					    SEVERITY_CRITICAL - doc_number(problem, "severity"),
 					    doc_is(problem, "subject", "lvs"),
 					    json_object_size(in_order)).text, entry_of(problem));
+	}
+	count = json_object_size(in_order);
 	worst = json_array_get(doc_set(view, "problems", doc_sorted(in_order)), 0);
 	doc_set_text(view, "health", worst ? doc_text(worst, "severity") : "ok");
 	if (count > 1)

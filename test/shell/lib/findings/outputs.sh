@@ -8,7 +8,8 @@ declare -A plugin_status=([warning]=1 [critical]=2 [unknown]=3)
 
 problem_select() { # problem_select KIND REGEX < VIEW
 	jq -ce --arg kind "$1" --arg text "$2" '{ health } +
-		first(.problems[] | select(.kind == $kind and (.text | test($text)))) // null'
+		first(.problems[], .notices[] |
+			select(.kind == $kind and (.text | test($text)))) // null'
 }
 
 # problem_find KIND REGEX: keeps it, and the health of its view, for problem_get KEY.
@@ -79,10 +80,19 @@ doctor_demands_locks() {
 		check_say "the doctor: $said"
 }
 
+# A notice is named, but changes no exit status.
+notice_agrees() { # REGEX
+	local said
+	said=$(on 1 cmirrorctl health --cluster) && has -E "^NOTICE: .*($1)" <<< "$said" ||
+		check_say "health --cluster: $said" || return
+	doctor_agrees ok "$1" 1
+}
+
 outputs_agree() { # KIND SEVERITY CLASS REGEX [NODE]
 	problem_find "$1" "$4" || return
 	[ "$(problem_get severity) $(problem_get class)" = "$2 $3" ] ||
 		check_say "the view: $(< "$problem_file")" || return
+	[ "$2" != ok ] || { notice_agrees "$4"; return; }
 	cluster_health_agrees "$2" "$4" && metrics_agree "$1" "$2" "$3" &&
 		bus_agrees "$1" "$2" "$4" &&
 		{ [ $# = 4 ] || node_health_agrees "$2" "$4" "$5"; } &&
