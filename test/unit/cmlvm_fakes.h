@@ -114,7 +114,7 @@ int metadata_commit(const char *vg, const char *text, const struct opts *opts)
 	return STOCK_OK;
 }
 
-void metadata_end(const char *vg)
+void metadata_end(void)
 {
 }
 
