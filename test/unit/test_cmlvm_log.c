@@ -19,10 +19,10 @@ static void test_request(void)
 	struct args legs = { leg, 1 };
 	struct lv_change change = { .vg = "v", .lv = "a", .log = "a_newlog_0" };
 
-	IS_INT(change_request(&change, request), 0, "a log");
+	IS_INT(change_request(&change, 1, request), 0, "a log");
 	IS_STR(request, "change vg=\"v\" lv=\"a\" log=\"a_newlog_0\"", "alone");
 	change.adopt = args_tabbed(&legs);
-	IS_INT(change_request(&change, request), 0, "a log and a leg");
+	IS_INT(change_request(&change, 1, request), 0, "a log and a leg");
 	IS_STR(request, "change vg=\"v\" lv=\"a\" adopt=\"a_newleg_0\" log=\"a_newlog_0\"",
 	       "in one change");
 }
