@@ -63,8 +63,9 @@ uint32_t preflight_format_max(const struct host *host)
 }
 
 /*
- * Fencing covers a boot that was seen in this cluster, and a machine that is back has ended its
- * earlier ones. A machine id that this node shares proves nothing, because clones have it too.
+ * Fencing covers a boot that has left this cluster with a running log, and a machine that is back
+ * has ended its earlier ones.
+ * A machine id that this node shares proves nothing, because clones have it too.
  */
 static bool is_outsider(struct host *host, const struct disk_slot *slot)
 {

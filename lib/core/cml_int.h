@@ -531,6 +531,7 @@ struct cmn_peer {
 	bool is_used, in_view, has_hello;
 	bool is_ours; /* with us in the last view that settled, and ever since */
 	bool came_with_logs; /* by its first HELLO in this view */
+	bool left_with_logs;
 	uint32_t nodeid;
 	uint32_t joins_left;
 	struct wire_hello hello;

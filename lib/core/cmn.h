@@ -583,7 +583,7 @@ uint32_t cmn_version(const struct cmn *cmn);
 
 /* What a node of this view has said of itself; NULL = nothing yet. Until the next step. */
 const struct wire_hello *cmn_hello_of(struct cmn *cmn, uint32_t nodeid);
-/* The same for a node that may have left since; zeros if it has said nothing. */
+/* The same, also for a node that has left while it ran a log; zeros if it has said nothing. */
 const struct wire_hello *cmn_last_hello_of(struct cmn *cmn, uint32_t nodeid);
 
 /* Some log has a running instance here. */

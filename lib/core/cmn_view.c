@@ -197,6 +197,14 @@ static void node_gone(struct cmn *cmn, uint32_t nodeid)
 			dir_del(cmn, &cmn->dir[i], nodeid);
 }
 
+static bool runs_any_log(const struct cmn *cmn, uint32_t nodeid)
+{
+	for (uint32_t i = 0; i < cmn->dir_end; i++)
+		if (cmn->dir[i].is_used && dir_has(&cmn->dir[i], nodeid))
+			return true;
+	return false;
+}
+
 /* ---- views ---- */
 
 static bool view_has(const struct cmn_event *ev, uint32_t nodeid)
@@ -288,6 +296,7 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 		if (!peer->is_used || !peer->in_view || view_has(ev, peer->nodeid))
 			continue;
 		peer->in_view = peer->is_ours = false;
+		peer->left_with_logs = runs_any_log(cmn, peer->nodeid);
 		gone_count++;
 		node_gone(cmn, peer->nodeid);
 	}
@@ -376,7 +385,7 @@ const struct wire_hello *cmn_last_hello_of(struct cmn *cmn, uint32_t nodeid)
 {
 	const struct cmn_peer *peer = cmn_peer(cmn, nodeid);
 
-	return peer ? &peer->hello : NULL;
+	return peer && (peer->in_view || peer->left_with_logs) ? &peer->hello : NULL;
 }
 
 uint32_t cmn_version(const struct cmn *cmn)

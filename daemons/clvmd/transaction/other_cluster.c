@@ -122,31 +122,38 @@ static void inquiry_prepare(struct inquiry *inquiry, const struct mir *mir,
 
 /* ---- asking, in a child for each PV because it may hang ---- */
 
+/* Returns an outcome, or -EAGAIN. *@asked_ms is the time from which silence counts. */
+static int pv_poll(struct inquiry *inquiry, const struct mir_area *area, uint64_t *asked_ms)
+{
+	uint64_t key = pv_key(area->pv_uuid), read_ms = cm_clock_ms(), marks[PV_MARK_CELLS];
+	int r = pv_marks_read(area->pv_device, key, marks);
+
+	for (uint32_t i = 0; !r && i < inquiry->count; i++) {
+		struct liveness_query *query = &inquiry->query[i];
+		enum liveness_state state = liveness_step(query, marks);
+
+		if (state == LIVENESS_ANSWERED)
+			return (int)i;
+		if (state == LIVENESS_ASK)
+			r = pv_mark_force(area->pv_device, key, query->mark);
+		if (state != LIVENESS_PENDING)
+			*asked_ms = cm_clock_ms();
+	}
+	if (r == -EIO)	/* it may pass, and proves no silence */
+		*asked_ms = cm_clock_ms();
+	else if (r)
+		return OUTCOME_FAILED;
+	return read_ms >= *asked_ms + SILENCE_MS ? OUTCOME_SILENT : -EAGAIN;
+}
+
 static int pv_ask(struct inquiry *inquiry, const struct mir_area *area)
 {
-	uint64_t key = pv_key(area->pv_uuid), asked_ms = 0, marks[PV_MARK_CELLS];
+	uint64_t asked_ms = 0;
+	int r;
 
-	for (;;) {
-		uint64_t read_ms = cm_clock_ms();
-
-		if (pv_marks_read(area->pv_device, key, marks))
-			return OUTCOME_FAILED;
-		for (uint32_t i = 0; i < inquiry->count; i++) {
-			struct liveness_query *query = &inquiry->query[i];
-			enum liveness_state state = liveness_step(query, marks);
-
-			if (state == LIVENESS_ANSWERED)
-				return (int)i;
-			if (state == LIVENESS_ASK &&
-			    pv_mark_force(area->pv_device, key, query->mark))
-				return OUTCOME_FAILED;
-			if (state != LIVENESS_PENDING)
-				asked_ms = cm_clock_ms();
-		}
-		if (read_ms >= asked_ms + SILENCE_MS)
-			return OUTCOME_SILENT;
+	while ((r = pv_poll(inquiry, area, &asked_ms)) == -EAGAIN)
 		(void)poll(NULL, 0, POLL_MS);
-	}
+	return r;
 }
 
 static pid_t child_start(struct inquiry *inquiry, const struct mir_area *area)
