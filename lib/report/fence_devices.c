@@ -78,12 +78,15 @@ static void agent_add(struct reply *devices, const char *agent, const char *line
 	reply_add(devices, "", "");
 }
 
-/* Blanks do not count. */
+/* Blanks do not count, nor does a delay, which comes and goes with the number of nodes. */
 static uint64_t line_digest(uint64_t seed, const char *line)
 {
-	for (; *line; line++)
-		if ((unsigned char)*line > ' ')
+	for (; *line; line++) {
+		if (!strncmp(line, " delay=", strlen(" delay=")))
+			line += strcspn(line + 1, " \t\n");
+		else if ((unsigned char)*line > ' ')
 			seed = cm_hash64(seed, line, 1);
+	}
 	return seed >> 1 | 1;
 }
 
