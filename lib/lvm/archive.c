@@ -3,34 +3,60 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/file.h"
 #include "lib/lvm/lvm_config.h"
 
+#define DAY_S 86400
+
 /* LVM names the files VG_INDEX-NUMBER.vg. The name of a VG may contain underscores. */
-static unsigned long next_index(DIR *dir, const char *vg)
+static bool index_parse(const char *name, const char *vg, unsigned long *index)
 {
 	size_t len = strlen(vg);
+
+	if (strncmp(name, vg, len) != 0 || strrchr(name, '_') != name + len)
+		return false;
+	*index = strtoul(name + len + 1, NULL, 10);
+	return true;
+}
+
+static unsigned long next_index(DIR *dir, const char *vg)
+{
 	const struct dirent *entry;
-	unsigned long next = 0;
+	unsigned long next = 0, index;
 
-	while ((entry = readdir(dir)) != NULL) {
-		const char *name = entry->d_name;
-		unsigned long index;
-
-		if (strncmp(name, vg, len) != 0 || strrchr(name, '_') != name + len)
-			continue;
-		index = strtoul(name + len + 1, NULL, 10);
-		if (index >= next)
+	while ((entry = readdir(dir)) != NULL)
+		if (index_parse(entry->d_name, vg, &index) && index >= next)
 			next = index + 1;
-	}
 	return next;
+}
+
+/* LVM does the same, but only when it archives itself, which it may never do on this node. */
+static void old_files_remove(DIR *dir, const struct dm_config_tree *config, const char *vg,
+			     unsigned long newest)
+{
+	int64_t count = dm_config_find_int64(config->root, "backup/retain_min", 10);
+	int64_t days = dm_config_find_int64(config->root, "backup/retain_days", 30);
+	const struct dirent *entry;
+	unsigned long index;
+	struct stat st;
+
+	rewinddir(dir);
+	while ((entry = readdir(dir)) != NULL)
+		if (index_parse(entry->d_name, vg, &index) && !fnmatch("*.vg", entry->d_name, 0) &&
+		    index < newest && (int64_t)(newest - index) >= count &&
+		    !fstatat(dirfd(dir), entry->d_name, &st, 0) &&
+		    (time(NULL) - st.st_mtime) / DAY_S >= days)
+			(void)unlinkat(dirfd(dir), entry->d_name, 0);
 }
 
 /* vgcfgrestore --list shows the description, so it has to name the change. */
@@ -56,6 +82,7 @@ int archive_store(const struct dm_config_tree *config, enum archive_kind kind, c
 	const char *setting = is_backup ? "backup/backup_dir" : "backup/archive_dir";
 	const char *path = dm_config_find_str_allow_empty(config->root, setting, "");
 	char name[NAME_MAX + 1];
+	unsigned long index;
 	DIR *dir;
 	int r;
 
@@ -64,9 +91,11 @@ int archive_store(const struct dm_config_tree *config, enum archive_kind kind, c
 		return 0;
 	(void)dm_create_dir(path);
 	dir = opendir(path);
-	(void)snprintf(name, sizeof(name), "%s_%05lu-%d.vg", vg, dir ? next_index(dir, vg) : 0,
-		       getpid());
+	index = dir ? next_index(dir, vg) : 0;
+	(void)snprintf(name, sizeof(name), "%s_%05lu-%d.vg", vg, index, getpid());
 	r = text_write(path, is_backup ? vg : name, text, is_backup ? "after" : "before", command);
+	if (!r && dir && !is_backup)
+		old_files_remove(dir, config, vg, index);
 	if (dir)
 		(void)closedir(dir);
 	if (r)

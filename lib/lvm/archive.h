@@ -11,8 +11,8 @@
 
 /*
  * Archive @text, written by vgcfgbackup, as the state before an lvconvert of @vg/@lv. Follows
- * backup/archive and backup/archive_dir, with the --config value @override (or NULL). LVM expires
- * the file with its own. The caller holds the VG lock.
+ * LVM's backup settings, with the --config value @override (or NULL), and expires old files by
+ * them. The caller holds the VG lock.
  *
  * Returns 0, also when archiving is off; or a negative errno with @err, and then no file is left.
  */
