@@ -72,7 +72,8 @@ static bool summaries_read(int fd, const struct header *header, struct cmn *cmn)
 		if (pread(fd, buf, sizeof(buf), summary_off(nr)) != sizeof(buf))
 			return false;
 		rd_init(&rd, buf, sizeof(buf));
-		if (!witness_summary_get(&rd, &summary) || (cmn && cmn_proxy_load(cmn, &summary)))
+		if (!witness_summary_get(&rd, &summary) ||
+		    (cmn && cmn_proxy_load_noted(cmn, &summary)))
 			return false;
 		csum = cm_crc32c(csum, buf, sizeof(buf));
 	}

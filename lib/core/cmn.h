@@ -129,10 +129,18 @@ struct cmn_proxy_notes {
 /* Before the first step: load every witness file, and start only if all are intact. */
 int cmn_proxy_load(struct cmn *cmn, const struct witness_summary *summary) CM_MUST_CHECK;
 void cmn_proxy_start(struct cmn *cmn);
-/* Likewise, after loading all the summaries that were stored with @notes. */
+/* Likewise: load all the summaries that were stored with @notes, and then resume. */
+int cmn_proxy_load_noted(struct cmn *cmn, const struct witness_summary *summary) CM_MUST_CHECK;
 void cmn_proxy_resume(struct cmn *cmn, const struct cmn_proxy_notes *notes);
 /* Then, and before each cmn_attach(): room for that log, and for @others. 0 or -ENOMEM. */
 int cmn_proxy_reserve(struct cmn *cmn, uint32_t others) CM_MUST_CHECK;
+/* Is it time to reserve again, before the next message? */
+bool cmn_proxy_is_short(const struct cmn *cmn);
+uint32_t cmn_proxy_count(const struct cmn *cmn);	/* of the logs in its table */
+/* Has a summary found no room? Then this cmirrord answers for no other node. */
+bool cmn_proxy_has_gap(const struct cmn *cmn);
+/* This node has removed its files of @log, which is not attached. The next step tells others. */
+void cmn_proxy_forget(struct cmn *cmn, uint64_t log);
 bool cmn_is_proxy_of(const struct cmn *cmn, uint32_t nodeid);
 /* Those nodes, for each @index below CMN_NODES_MAX; 0 for an unused one. */
 uint32_t cmn_proxy_principal(const struct cmn *cmn, uint32_t index);
@@ -570,6 +578,12 @@ bool cml_region_is_covered(const struct cml *log, const uint8_t boot_id[16], uin
  * -EAGAIN (settling, ask again).
  */
 int cmn_check(const struct cmn *cmn, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* The mirrors that are active in the cluster, and the number at which more are refused. */
+struct cmn_room {
+	uint32_t used, limit;
+};
+struct cmn_room cmn_room(struct cmn *cmn);
 
 /* May the log @uuid be activated? "" stands for a new one. Returns 0, or -ENOSPC with @err. */
 int cmn_check_room(struct cmn *cmn, const char *uuid, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -114,9 +114,21 @@ bool cmn_join_is_admitted(struct cmn *cmn, const struct cmn_peer *sender, const 
 	return is_old(sender) || cmn_dir_admits(cmn, uuid);
 }
 
+static uint32_t old_node(struct cmn *cmn)
+{
+	return old_participant(cmn) ? old_participant(cmn) : cmn_usage_old_node(cmn);
+}
+
+struct cmn_room cmn_room(struct cmn *cmn)
+{
+	uint32_t old = old_node(cmn);
+
+	return (struct cmn_room){ active_count(cmn, old), old ? OLD_LOGS_MAX : CM_MIRRORS_MAX };
+}
+
 int cmn_check_room(struct cmn *cmn, const char *uuid, struct cm_errmsg *err)
 {
-	uint32_t old = old_participant(cmn) ? old_participant(cmn) : cmn_usage_old_node(cmn);
+	uint32_t old = old_node(cmn);
 	uint32_t limit = old ? OLD_LOGS_MAX : CM_MIRRORS_MAX;
 
 	/* Beside an old node, there are no spare places for logs that are suspended elsewhere. */

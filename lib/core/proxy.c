@@ -30,6 +30,70 @@ static uint32_t proxy_at(const struct cmn *cmn, uint32_t i)
 	return cmn->cfg.proxies ? cmn->cfg.proxies->nodeid[i] : 0;
 }
 
+static void gap_note(struct cmn *cmn, uint32_t nodeid)
+{
+	if (!cmn->proxy.has_gap)
+		cmn_journal(cmn, NULL, CMN_LG_WARN, "cannot keep all witness files of node %u: "
+			    "this node no longer answers for others", nodeid);
+	cmn->proxy.has_gap = true;
+}
+
+/* ---- for which nodes an entry is kept ---- */
+
+static uint64_t source_bit(struct cmn *cmn, uint32_t nodeid)
+{
+	uint32_t *source = cmn->proxy.source;
+
+	for (uint32_t i = 0; i < PROXY_SOURCES_MAX; i++) {
+		if (source[i] && source[i] != nodeid)
+			continue;
+		source[i] = nodeid;
+		return 1ULL << i;
+	}
+	gap_note(cmn, nodeid);
+	return 0;
+}
+
+/* A relay and the notes do not say which of the summaries are those of @nodeid. */
+static void entries_keep_for(struct cmn *cmn, uint32_t nodeid)
+{
+	uint64_t bit = source_bit(cmn, nodeid);
+
+	for_each_witness_entry(entry, &cmn->proxy.table)
+		if (entry->summary.gen)
+			entry->sources |= bit;
+}
+
+/* What a member has sent is not sent back, or two nodes would keep it for each other for ever. */
+static void round_begin(struct cmn *cmn)
+{
+	struct proxy *proxy = &cmn->proxy;
+	uint64_t absent = 0;
+
+	for (uint32_t i = 0; i < PROXY_SOURCES_MAX && proxy->source[i]; i++)
+		absent |= (uint64_t)!cmn_in_view(cmn, proxy->source[i]) << i;
+	for_each_witness_entry(entry, &proxy->table)
+		entry->is_unsent = entry->change || (entry->sources & absent);
+	proxy->is_due = true;
+}
+
+static void rounds_expect(struct proxy *proxy, uint64_t sources)
+{
+	proxy->complete &= ~sources;
+	for_each_witness_entry(entry, &proxy->table)
+		entry->listed &= ~sources;
+}
+
+static void round_end(struct proxy *proxy, uint64_t source)
+{
+	if (proxy->complete & source)
+		return;
+	proxy->complete |= source;
+	for_each_witness_entry(entry, &proxy->table)
+		entry->sources &= entry->listed | ~source;
+	witness_table_sweep(&proxy->table);
+}
+
 /* ---- this node's records ---- */
 
 int cmn_proxy_reserve(struct cmn *cmn, uint32_t others)
@@ -46,6 +110,17 @@ int cmn_proxy_load(struct cmn *cmn, const struct witness_summary *summary)
 	if (!r)
 		witness_table_merge(&cmn->proxy.table, summary)->change = ++cmn->proxy.change;
 	return r;
+}
+
+void cmn_proxy_forget(struct cmn *cmn, uint64_t log)
+{
+	struct witness_entry *entry = witness_table_find(&cmn->proxy.table, log);
+
+	if (!entry || !entry->change)
+		return;
+	entry->change = 0;
+	entry->is_in_change = false;
+	cmn->proxy.is_round_due = cmn->proxy.is_due = true;
 }
 
 void cmn_proxy_start(struct cmn *cmn)
@@ -132,6 +207,17 @@ static void proxies_name(struct cmn *cmn, struct wire_witness *witness)
 	witness->change = proxy_lacking(cmn, proxy->change) ? proxy->change : 0;
 }
 
+static void round_announce(struct cmn *cmn)
+{
+	struct wire_msg msg = { .type = WIRE_WITNESS, .u.witness.change = WIRE_WITNESS_ROUND };
+
+	cmn->proxy.is_round_due = false;
+	cmn->proxy.is_sending = true;
+	witness_table_sweep(&cmn->proxy.table);
+	round_begin(cmn);
+	cmn_send(cmn, NULL, &msg);
+}
+
 static void summaries_send(struct cmn *cmn)
 {
 	struct wire_msg msg = { .type = WIRE_WITNESS };
@@ -177,7 +263,10 @@ static void principals_adopt(struct cmn *cmn, const uint32_t *principal, const u
 	for (uint32_t i = 0; cmn_can_serve(cmn) && i < CMN_NODES_MAX; i++) {
 		if (!principal[i] || cmn_in_view(cmn, principal[i]))
 			continue;
-		(void)node_add(cmn->proxy.principal, principal[i]);
+		if (node_add(cmn->proxy.principal, principal[i]) != NOT_LISTED) {
+			entries_keep_for(cmn, principal[i]);
+			round_begin(cmn);
+		}
 		if (index_of(stopped, principal[i]) != NOT_LISTED)
 			principal_stopped(cmn, principal[i]);
 	}
@@ -199,10 +288,23 @@ static void notes_store(struct cmn *cmn)
 		cmn->emit(cmn->host, &fx);
 }
 
+int cmn_proxy_load_noted(struct cmn *cmn, const struct witness_summary *summary)
+{
+	int r = witness_table_reserve(&cmn->proxy.table, 1);
+
+	if (!r)
+		(void)witness_table_merge(&cmn->proxy.table, summary);
+	return r;
+}
+
 void cmn_proxy_resume(struct cmn *cmn, const struct cmn_proxy_notes *notes)
 {
-	if (cmn->proxy.is_started)
-		cmn->proxy.inherited = *notes;
+	if (!cmn->proxy.is_started)
+		return;
+	cmn->proxy.inherited = *notes;
+	for (uint32_t i = 0; i < CMN_NODES_MAX; i++)
+		if (notes->principal[i])
+			entries_keep_for(cmn, notes->principal[i]);
 }
 
 /* In another ring, a principal may have been back while no cmirrord ran here. */
@@ -282,7 +384,10 @@ static void member_pump(struct cmn *cmn)
 	if (!proxy->is_started || !proxy->is_due || proxy->is_sending ||
 	    cmn_version(cmn) < wire_type_version(WIRE_WITNESS))
 		return;
-	summaries_send(cmn);
+	if (proxy->is_round_due)
+		round_announce(cmn);
+	else
+		summaries_send(cmn);
 	if (!proxy->is_due)
 		relay_send(cmn);
 }
@@ -323,11 +428,11 @@ void proxy_view_changed(struct cmn *cmn, const struct cmn_event *ev)
 			if (ev->view.idle[k] == proxy_at(cmn, i))
 				proxy_remove(cmn, i);
 	}
-	for (uint32_t i = 0; i < proxy->table.size; i++)
-		proxy->table.entry[i].is_unsent = proxy->table.entry[i].summary.gen;
+	rounds_expect(proxy, UINT64_MAX);
+	round_begin(cmn);
 	ring_note(cmn, ev);
 	memset(proxy->candidate, 0, sizeof(proxy->candidate));
-	proxy->is_due = proxy->wants_proofs = true;
+	proxy->wants_proofs = true;
 	proxy->is_sending = false;
 }
 
@@ -348,6 +453,24 @@ static bool has_room(const struct cmn *cmn, uint64_t log)
 	return table->count + cmn->log_count + 1 < table->size || witness_table_find(table, log);
 }
 
+bool cmn_proxy_is_short(const struct cmn *cmn)
+{
+	const struct witness_table *table = &cmn->proxy.table;
+
+	return cmn->proxy.is_started &&
+	       (table->count + cmn->log_count + WIRE_SUMMARIES_MAX) * 9 / 8 >= table->size;
+}
+
+uint32_t cmn_proxy_count(const struct cmn *cmn)
+{
+	return cmn->proxy.table.count;
+}
+
+bool cmn_proxy_has_gap(const struct cmn *cmn)
+{
+	return cmn->proxy.has_gap;
+}
+
 bool proxy_share_foreign(struct cmn *cmn, const struct witness_summary *summary)
 {
 	struct proxy *proxy = &cmn->proxy;
@@ -365,29 +488,41 @@ bool proxy_share_foreign(struct cmn *cmn, const struct witness_summary *summary)
 	return !proxy_lacking(cmn, entry->change);
 }
 
-static void summaries_deliver(struct cmn *cmn, const struct wire_msg *msg)
+static void summaries_take(struct cmn *cmn, const struct wire_msg *msg, uint64_t source)
 {
-	struct wire_msg ack = { .type = WIRE_WITNESS_ACK,
-				.u.witness_ack = { msg->sender, msg->u.witness.change } };
-	struct proxy *proxy = &cmn->proxy;
 	struct witness_summary summary;
+	struct witness_entry *entry;
 	struct buf_rd rd;
 
 	for (uint32_t off = 0; off < msg->blob_bytes; off += WITNESS_SUMMARY_BYTES) {
 		rd_init(&rd, msg->blob + off, msg->blob_bytes - off);
-		if (witness_summary_get(&rd, &summary) && has_room(cmn, summary.log)) {
-			(void)witness_table_merge(&proxy->table, &summary);
-		} else if (!proxy->has_gap) {
-			proxy->has_gap = true;
-			cmn_journal(cmn, NULL, CMN_LG_WARN, "cannot keep all witness files of node "
-				    "%u: this node no longer answers for others", msg->sender);
+		if (!witness_summary_get(&rd, &summary) || !has_room(cmn, summary.log)) {
+			gap_note(cmn, msg->sender);
+			continue;
 		}
+		entry = witness_table_merge(&cmn->proxy.table, &summary);
+		entry->sources |= source;
+		entry->listed |= source;
 	}
+}
+
+static void summaries_deliver(struct cmn *cmn, const struct wire_msg *msg)
+{
+	const struct wire_witness *witness = &msg->u.witness;
+	struct wire_msg ack = { .type = WIRE_WITNESS_ACK,
+				.u.witness_ack = { msg->sender, witness->change } };
+	uint64_t source = source_bit(cmn, msg->sender);
+	struct proxy *proxy = &cmn->proxy;
+
+	if (witness->change == WIRE_WITNESS_ROUND)
+		rounds_expect(proxy, source);
+	summaries_take(cmn, msg, source);
 	proxy->is_due |= node_add(proxy->candidate, msg->sender) != NOT_LISTED;
-	if (index_of(msg->u.witness.proxy, cmn->cfg.nodeid) == NOT_LISTED)
+	if (index_of(witness->proxy, cmn->cfg.nodeid) == NOT_LISTED)
 		return;
+	round_end(proxy, source);
 	(void)node_add(proxy->principal, msg->sender);
-	if (msg->u.witness.change)
+	if (witness->change)
 		cmn_send(cmn, NULL, &ack);
 }
 

@@ -6,6 +6,8 @@
 #include "lib/core/cmn.h"
 #include "lib/core/witness_table.h"
 
+#define PROXY_SOURCES_MAX 64u
+
 /* In the lists of nodes, 0 is a free place. */
 struct proxy {
 	struct witness_table table;
@@ -16,8 +18,11 @@ struct proxy {
 	bool wants_proofs;			/* for those outside the view */
 	uint32_t candidate[CMN_NODES_MAX];	/* has sent WITNESS in this view */
 	bool is_due, is_sending;
+	bool is_round_due;			/* it has removed a file */
 	/* As a proxy */
 	uint32_t principal[CMN_NODES_MAX];	/* the nodes for which it can testify */
+	uint32_t source[PROXY_SOURCES_MAX];	/* the nodes whose summaries it has had */
+	uint64_t complete;			/* bits of those whose round has ended */
 	bool has_gap;				/* a summary found no room */
 	uint32_t stopped[CMN_NODES_MAX];	/* principals whose cmirrord has ended */
 	/* For the next cmirrord, and from the last */

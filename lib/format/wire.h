@@ -49,6 +49,7 @@
 #define WIRE_CLAIM_REGIONS_MAX	256u
 #define WIRE_PATIENCE_MAX_MS	60000u
 #define WIRE_SUMMARIES_MAX	128u
+#define WIRE_WITNESS_ROUND	UINT64_MAX
 
 enum wire_type {
 	WIRE_HELLO = 1, WIRE_JOIN, WIRE_SLOT, WIRE_STATE, WIRE_STATE_DONE, WIRE_LEAVE,
@@ -285,7 +286,10 @@ struct wire_domain {
 	uint32_t lost_ms;		/* it counts as lost for this long; 0 = it has returned */
 };
 
-/* Part of the sender's witness files (doc/internals/proxies.md). All 0 while more is to come. */
+/*
+ * Part of the sender's witness files (doc/internals/proxies.md). All 0 while more is to come. With
+ * no proxy and the change WIRE_WITNESS_ROUND, the sender begins to send all of them again.
+ */
 struct wire_witness {
 	uint64_t change;		/* for the proxies to acknowledge, or 0 */
 	uint32_t proxy[WIRE_NODES_MAX];	/* node ids, or 0 */

@@ -73,7 +73,7 @@ void sim_daemon_start(struct sim_node *nd)
 		sim_fail(s, "setup", "cmn_create");
 	if (cfg.proxies)
 		host_proxy_start(nd);
-	if (cfg.proxies && nd->noted.gen && !cmn_proxy_load(nd->cmn, &nd->noted))
+	if (cfg.proxies && nd->noted.gen && !cmn_proxy_load_noted(nd->cmn, &nd->noted))
 		cmn_proxy_resume(nd->cmn, &nd->notes);
 	nd->log = NULL;
 	nd->timer_at_us = UINT64_MAX;

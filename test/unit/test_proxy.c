@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/hash.h"
 #include "lib/core/cml_int.h"
@@ -159,15 +160,12 @@ static void test_restart(void)
 	   "until they meet, and neither is a proxy");
 
 	daemon_start(0, 0, LOGS);
+	daemon_start(1, 0, LOGS / 2);
+	(void)witness(LOGS, 5, 3);
 	view_begin(NODES);
 	deliver_all();
-	IS_U64(node[0]->proxy.table.count, LOGS, "a node passes on what it has only heard");
-
-	daemon_start(0, 0, LOGS / 2);
-	view_begin(NODES);
-	deliver_all();
-	OK(!cmn_is_proxy_of(node[0], 2) && cmn_is_proxy_of(node[1], 1),
-	   "a node without room for all does not testify");
+	OK(cmn_is_proxy_of(node[0], 2) && !cmn_is_proxy_of(node[1], 1) &&
+	   cmn_proxy_has_gap(node[1]), "a node without room for all does not testify");
 
 	daemon_start(0, 4, LOGS);
 	view_begin(NODES);
@@ -179,8 +177,12 @@ static void test_restart(void)
 /* Node 3 has named node 1 as its proxy, and is outside the membership. */
 static void test_relay(void)
 {
+	const struct witness_summary noted = { .log = disk_uuid_hash("noted"), .gen = 1 };
+
 	daemon_start(0, 0, LOGS);
 	daemon_start(1, 0, LOGS);
+	OK(!cmn_proxy_load_noted(node[0], &noted), "a cmirrord finds notes");
+	cmn_proxy_resume(node[0], &(struct cmn_proxy_notes){ .principal = { 3 } });
 	node[0]->proxy.principal[0] = proxies[0].nodeid[CMN_NODES_MAX - 1] = 3;
 	view_begin(NODES);
 	deliver_all();
@@ -192,6 +194,74 @@ static void test_relay(void)
 	view_begin(NODES);
 	deliver_all();
 	OK(cmn_is_proxy_of(node[1], 3), "all other members answer for a fenced node");
+	daemon_start(0, 0, LOGS);
+	view_begin(NODES);
+	deliver_all();
+	OK(cmn_proxy_summary(node[0], "noted") && cmn_proxy_summary(node[1], "noted"),
+	   "and keep its logs when the first proxy has forgotten them");
+}
+
+static void forget(uint32_t from, uint32_t to)
+{
+	char uuid[16];
+
+	for (uint32_t i = from; i < to; i++) {
+		(void)snprintf(uuid, sizeof(uuid), "log%u", i);
+		cmn_proxy_forget(node[0], disk_uuid_hash(uuid));
+	}
+	step(node[0], (struct cmn_event){ .type = CMN_EV_TIMER });
+}
+
+/* Of the logs from @from on, those that node 2 has. */
+static uint32_t found_from(uint32_t from)
+{
+	uint32_t count = 0;
+	char uuid[16];
+
+	for (uint32_t i = from; i < LOGS; i++) {
+		(void)snprintf(uuid, sizeof(uuid), "log%u", i);
+		count += cmn_proxy_summary(node[1], uuid) != NULL;
+	}
+	return count;
+}
+
+static void test_removal(void)
+{
+	const struct witness_summary shared = { .log = disk_uuid_hash("log0"), .gen = 1 };
+	uint32_t least = LOGS, size;
+
+	memset(proxies, 0, sizeof(proxies));
+	daemon_start(0, 0, 1);
+	daemon_start(1, 0, 1);
+	(void)witness(LOGS, 1, 3);
+	view_begin(NODES);
+	do
+		if (cmn_proxy_is_short(node[1]) && cmn_proxy_reserve(node[1], LOGS / 4))
+			abort();
+	while (deliver_one());
+	OK(cmn_is_proxy_of(node[1], 1), "a table that grows in time has room for all");
+
+	forget(0, LOGS / 2);
+	while (deliver_one())
+		least = MIN(least, found_from(LOGS / 2) * cmn_is_proxy_of(node[1], 1));
+	IS_U64(least, LOGS / 2, "a proxy has all remaining logs throughout a round");
+	OK(cmn_proxy_count(node[0]) == LOGS / 2 && cmn_proxy_count(node[1]) == LOGS / 2,
+	   "and then both have dropped the others");
+
+	(void)witness(1, 2, 3);
+	OK(!cmn_proxy_load(node[1], &shared), "both have a file for one log");
+	view_begin(NODES);
+	deliver_all();
+	forget(0, LOGS - 10);
+	view_begin(NODES);
+	deliver_all();
+	IS_U64(found_from(1), 10, "a new membership completes an interrupted round");
+	OK(cmn_proxy_summary(node[0], "log0") && cmn_proxy_summary(node[1], "log0"),
+	   "a log stays while any node has a file");
+
+	size = node[1]->proxy.table.size;
+	OK(!cmn_proxy_reserve(node[1], 1) && node[1]->proxy.table.size < size / 10 &&
+	   found_from(0) == 11, "the table shrinks");
 }
 
 /* Any records, with any legs, in any order. */
@@ -228,5 +298,6 @@ int main(void)
 	test_foreign();
 	test_restart();
 	test_relay();
+	test_removal();
 	return tap_done();
 }
