@@ -485,6 +485,9 @@ static void message_came(void *ctx, uint32_t from_nodeid, const uint8_t *buf, si
 	/* The only log whose leg status it can change. JOIN can settle a membership. */
 	if (!wire_decode(buf, len_bytes, &msg) && msg.type != WIRE_JOIN)
 		ev.log = cmn_find(host->cmn, msg.uuid);
+	/* Once for thousands of further logs. The core reports a summary that finds no room. */
+	if (cmn_proxy_is_short(host->cmn) && !cmn_proxy_has_gap(host->cmn))
+		(void)!cmn_proxy_reserve(host->cmn, HOST_PROXY_LOGS);
 	host_step(host, &ev);
 	if (msg.type == WIRE_WITNESS || msg.type == WIRE_WITNESS_ACK)	/* at most, writes start */
 		host->legs.are_all_touched = were_touched;

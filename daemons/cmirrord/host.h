@@ -52,7 +52,7 @@
 #include "lib/kernel/kmc.h"
 #include "lib/store/store.h"
 
-#define HOST_PROXY_LOGS	8192u	/* room for the witness files of other nodes */
+#define HOST_PROXY_LOGS	8192u	/* by which the table of witnesses grows */
 #define HOST_LATE_MAX		(8 * CML_LOGS_MAX)
 #define HOST_OWN_NAME_BYTES	24u
 #define HOST_KMOD_FOUND		REGISTRY_INSTS_MAX
@@ -139,6 +139,7 @@ struct host {
 	struct outside_hub *outside_hub;
 	struct foreign_witness *foreign_witnesses;
 	struct witness_writer *witnesses;
+	struct ctl_conn *removal_conn;	/* waits for witnesses_remove() */
 	struct ctl_server *ctl;
 	struct leg_requests legs;
 	struct log_type type_disk, type_core, type_retired;
@@ -249,6 +250,8 @@ void host_kmod_reply(struct host *host, const struct cmn_effect *fx);
 void host_show_wait(struct ctl_conn *conn, const struct mlog *mlog);
 /* Takes node=ID. Answers waiting=N: the mirrors with unmerged dirty bits of its old machine. */
 void host_confirm_off(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
+/* host_witness.c: ends the connection itself, perhaps later. */
+void host_witnesses_remove(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 
 /* ---- host_ctl.c, host_admin.c, host_show.c ---- */
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req);

@@ -28,6 +28,10 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		preflight_start(host, conn, req);
 		return;
 	}
+	if (!strcmp(req->verb, "witness-remove")) {
+		host_witnesses_remove(host, conn, req);
+		return;
+	}
 	if (host_legs_request(host, conn, req))
 		return;
 	if (!strcmp(req->verb, "legs")) {
@@ -62,8 +66,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		ctl_error(conn, -EINVAL, "unknown request \"%.40s\"; known: status, levels, stats, "
 			  "dump, log, report, map, throttle, suspect, preflight, legs, quiesce, "
 			  "rest, room, confirm-off, pin, pin-wait, unpin, legs-status, "
-			  "legs-watch, legs-failed, legs-reachable, legs-offline, legs-online",
-			  req->verb);
+			  "legs-watch, legs-failed, legs-reachable, legs-offline, legs-online, "
+			  "witness-remove", req->verb);
 	}
 	ctl_end(conn);
 	host_settle(host);

@@ -65,6 +65,7 @@ void host_show_status(struct host *host, struct ctl_conn *conn, const char *uuid
 static void show_node(struct host *host, struct ctl_conn *conn)
 {
 	char members[CLU_NODES_MAX * 12] = "";
+	struct cmn_room room = cmn_room(host->cmn);
 	struct cm_errmsg err = {.text = ""};
 	size_t at = 0;
 	uint32_t i;
@@ -93,7 +94,12 @@ static void show_node(struct host *host, struct ctl_conn *conn)
 					       at ? "," : "", cmn_proxy_principal(host->cmn, i));
 	if (at)
 		ctl_put(conn, "proxy_for", "%s", members);
+	put_u64(conn, "proxy_logs", cmn_proxy_count(host->cmn));
+	if (cmn_proxy_has_gap(host->cmn))
+		ctl_put(conn, "proxy_gap", "1");
 	put_u64(conn, "logs", host->mlog_count);
+	put_u64(conn, "cluster_logs", room.used);
+	put_u64(conn, "cluster_logs_max", room.limit);
 	put_u64(conn, "orphans", host->orphan_left);
 	if (host->is_fenced)
 		ctl_put(conn, "warning", "this node is stopped: reboot it");

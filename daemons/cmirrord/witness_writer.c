@@ -15,6 +15,16 @@
 #define THREADS_MAX	16u	/* an array failure hits all mirrors, which can share a flush */
 #define RETRY_MS	5000u
 
+/* The thread may change only the results. */
+struct removal {
+	struct helper *thread;
+	uint32_t count;
+	struct witness_version version[WITNESS_REMOVALS_MAX];
+	int result[WITNESS_REMOVALS_MAX];
+	witness_removed_fn *done;
+	void *ctx;
+};
+
 struct witness_writer {
 	struct loop *loop;
 	struct helpers *helpers;
@@ -25,12 +35,14 @@ struct witness_writer {
 	struct list all;
 	uint64_t progress_ms;		/* when a write last succeeded */
 	bool is_cache_complete;
+	struct removal removal;
 };
 
 struct witness {
 	struct witness_writer *writer;
 	struct list link;
 	char uuid[DISK_UUID_BYTES];
+	uint64_t log;			/* its hash */
 	bool is_open, is_writing;
 	int error;			/* of the last write */
 	struct leg_record record;
@@ -108,11 +120,23 @@ static void write_done(void *job)
 	writes_advance(witness->writer, now_ms);
 }
 
-/* If all threads are busy, the next write_done() comes back here. */
+static bool is_being_removed(const struct witness *witness)
+{
+	const struct removal *removal = &witness->writer->removal;
+
+	for (uint32_t i = 0; i < removal->count; i++)
+		if (removal->version[i].log == witness->log)
+			return true;
+	return false;
+}
+
+/* If it has to wait, the end of the next write or removal comes back here. */
 static void write_start(struct witness *witness)
 {
 	const struct witness_writer *writer = witness->writer;
 
+	if (is_being_removed(witness))
+		return;
 	witness->job.record = witness->record;
 	for (uint32_t i = 0; i < writer->thread_count && !witness->is_writing; i++)
 		witness->is_writing = !helper_start(writer->thread[i], write_run, write_done,
@@ -202,6 +226,7 @@ static struct witness *witness_get(struct witness_writer *writer, const char *uu
 	witness->writer = writer;
 	witness->write_ms = witness->limit_ms = LOOP_NEVER;
 	(void)snprintf(witness->uuid, sizeof(witness->uuid), "%s", uuid);
+	witness->log = disk_uuid_hash(uuid);
 	list_add_tail(&writer->all, &witness->link);
 	return witness;
 }
@@ -235,14 +260,76 @@ void witness_close(struct witness *witness)
 	timer_want(witness->writer, 0);
 }
 
+/* ---- removal ---- */
+
+static bool is_in_use(const struct witness_writer *writer, uint64_t log)
+{
+	for (const struct list *at = writer->all.next; at != &writer->all; at = at->next)
+		if (list_entry(at, struct witness, link)->log == log)
+			return true;
+	return false;
+}
+
+static void removal_run(void *job)
+{
+	struct witness_writer *writer = job;
+	struct removal *removal = &writer->removal;
+
+	for (uint32_t i = 0; i < removal->count; i++)
+		removal->result[i] = witness_files_remove(writer->dirs.state, removal->version[i]);
+}
+
+/* The cache goes last, so that a file which the disk has kept is still testified to. */
+static void removal_done(void *job)
+{
+	struct witness_writer *writer = job;
+	struct removal *removal = &writer->removal;
+	uint32_t gone = 0;
+	int result = 0;
+
+	for (uint32_t i = 0; i < removal->count; i++) {
+		struct witness_version version = removal->version[i];
+
+		if (removal->result[i] != -ESTALE)
+			result = result ?: removal->result[i];
+		if (!removal->result[i] && !is_in_use(writer, version.log) &&
+		    !witness_files_remove(writer->dirs.run, version))
+			removal->version[gone++] = version;
+	}
+	removal->count = 0;
+	removal->done(removal->ctx, removal->version, gone, result);
+	writes_advance(writer, loop_now_ms(writer->loop));
+}
+
+int witnesses_remove(struct witness_writer *writer, const struct witness_version *versions,
+		     uint32_t count, witness_removed_fn *done, void *ctx)
+{
+	struct removal *removal = &writer->removal;
+
+	CM_ASSERT(count <= WITNESS_REMOVALS_MAX);
+	if (helper_is_busy(removal->thread))
+		return -EBUSY;
+	for (uint32_t i = 0; i < count; i++)
+		if (!is_in_use(writer, versions[i].log))
+			removal->version[removal->count++] = versions[i];
+	removal->done = done;
+	removal->ctx = ctx;
+	return helper_start(removal->thread, removal_run, removal_done, writer);
+}
+
+/* ---- the writer ---- */
+
 int witness_writer_create(struct loop *loop, struct helpers *helpers,
 			  const struct witness_dirs *dirs, struct witness_writer **out)
 {
 	struct witness_writer *writer = calloc(1, sizeof(*writer));
+	int r = writer ? helper_create(helpers, "cm-witness-rm", &writer->removal.thread) : -ENOMEM;
 	struct cm_errmsg err;
 
-	if (!writer)
-		return -ENOMEM;
+	if (r) {
+		free(writer);
+		return r;
+	}
 	writer->loop = loop;
 	writer->helpers = helpers;
 	writer->dirs = *dirs;
@@ -263,14 +350,15 @@ bool witness_cache_is_complete(const struct witness_writer *writer)
 
 void witness_writer_destroy(struct witness_writer *writer)
 {
-	bool is_in_use = false;
+	bool is_busy = helper_is_busy(writer->removal.thread);
 
 	loop_timer_del(writer->loop, &writer->timer);
+	helper_destroy(writer->removal.thread);
 	for (uint32_t i = 0; i < writer->thread_count; i++) {
-		is_in_use |= helper_is_busy(writer->thread[i]);
+		is_busy |= helper_is_busy(writer->thread[i]);
 		helper_destroy(writer->thread[i]);
 	}
-	if (is_in_use)
+	if (is_busy)
 		return;
 	for (struct list *at = writer->all.next, *next; at != &writer->all; at = next) {
 		next = at->next;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * witness_writer.h - writes witness files (lib/daemon/witness.h) in helper threads, with a time
- * limit. A failed write is retried until it succeeds, even after its log is closed.
+ * limit. A failed write is retried until it succeeds, even after its log is closed. It also
+ * removes files, and never writes and removes those of one log at the same time.
  *
  * All functions and callbacks run in the loop's thread.
  */
@@ -19,7 +20,7 @@ struct witness;		/* of one log */
 
 typedef void witness_done_fn(void *ctx, int result);
 
-/* Fills the cache, so it can block: call it at startup. Borrows the paths. 0 or -ENOMEM. */
+/* Fills the cache, so it can block: call it at startup. Borrows the paths. 0 or an errno. */
 int witness_writer_create(struct loop *loop, struct helpers *helpers,
 			  const struct witness_dirs *dirs,
 			  struct witness_writer **out) CM_MUST_CHECK;
@@ -42,5 +43,15 @@ void witness_store(struct witness *witness, const struct leg_record *record, wit
 		   void *ctx);
 /* Would the last record be lost in a reboot? */
 bool witness_has_failed(const struct witness *witness);
+
+/* Gets the logs that are gone from both directories, and the first error of the disk, or 0. */
+typedef void witness_removed_fn(void *ctx, const struct witness_version *gone, uint32_t count,
+				int result);
+/*
+ * Removes the files of up to WITNESS_REMOVALS_MAX logs, except those that are open or have a later
+ * generation. Returns 0, and @done follows; or a negative errno, -EBUSY during another removal.
+ */
+int witnesses_remove(struct witness_writer *writer, const struct witness_version *versions,
+		     uint32_t count, witness_removed_fn *done, void *ctx) CM_MUST_CHECK;
 
 #endif

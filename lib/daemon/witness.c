@@ -5,6 +5,7 @@
  * A file holds the same record in two pages, and is overwritten in place: that costs one cache
  * flush and no journal commit. After a torn write either page will do, because the record was not
  * acknowledged yet. Alternating between the pages would let later damage bring an old record back.
+ * The log's uuid follows the record in each page. Releases before 0.4.0 have zeros there.
  */
 #include "lib/daemon/witness.h"
 
@@ -120,8 +121,11 @@ int witness_file_write(const char *dir, const char *uuid, const struct leg_recor
 	struct file file;
 
 	file_name(&file, uuid);
-	for (size_t i = 0; i < CM_ARRAY_COUNT(file.page); i++)
+	for (size_t i = 0; i < CM_ARRAY_COUNT(file.page); i++) {
 		leg_record_encode(record, uuid, file.page[i]);
+		(void)snprintf((char *)file.page[i] + LEG_RECORD_BYTES, DISK_UUID_BYTES, "%s",
+			       uuid);
+	}
 	return file_store(dir, &file);
 }
 
@@ -279,28 +283,91 @@ static bool is_witness_name(const char *name)
 	       strlen(name) == NAME_BYTES - 1;
 }
 
+static int own_describe(const struct file *file, struct witness_file *found)
+{
+	struct leg_record record;
+	uint64_t log;
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(file->page); i++) {
+		const char *uuid = (const char *)file->page[i] + LEG_RECORD_BYTES;
+
+		if (strnlen(uuid, DISK_UUID_BYTES) < DISK_UUID_BYTES &&
+		    disk_uuid_hash(uuid) == found->summary.log)
+			(void)snprintf(found->uuid, sizeof(found->uuid), "%s", uuid);
+		if (leg_record_decode_any(file->page[i], &log, &record) ||
+		    log != found->summary.log || record.states.gen <= found->summary.gen)
+			continue;
+		found->summary = witness_summary_of(log, &record);
+		found->is_all_current = record.states.current == leg_bit(record.count) - 1;
+	}
+	return found->summary.gen ? 0 : -EBADMSG;
+}
+
+/* After an error, @found still has the log that the name stands for. */
+static int file_describe(const char *dir, const char *name, struct witness_file *found)
+{
+	uint64_t log = strtoull(name + strlen(PREFIX), NULL, 16);
+	struct file file;
+
+	*found = (struct witness_file){ .summary.log = log };
+	if (is_foreign_name(name))
+		return foreign_read(dir, log, &found->summary);
+	memcpy(file.name, name, NAME_BYTES);
+	return file_load(dir, &file) ?: own_describe(&file, found);
+}
+
 static int file_visit(const char *dir, const char *name, witness_visit_fn *visit, void *ctx)
 {
-	struct witness_summary summary = { .gen = 0 };
-	struct leg_record record;
-	struct file file;
-	uint64_t log;
-	int r;
+	struct witness_file found;
 
-	if (is_foreign_name(name)) {
-		r = foreign_read(dir, strtoull(name + strlen(FOREIGN), NULL, 16), &summary);
-		return r ? r : visit(ctx, &summary);
+	return file_describe(dir, name, &found) ?: visit(ctx, &found.summary);
+}
+
+/* Without the files that the directory @except has too. */
+static void dir_list(const char *dir, const char *except, witness_list_fn *fn, void *ctx)
+{
+	DIR *stream = opendir(dir);
+	struct witness_file found;
+	char path[PATH_MAX];
+	struct stat st;
+
+	if (!stream)
+		return;
+	for (const struct dirent *entry; (entry = readdir(stream));) {
+		(void)snprintf(path, sizeof(path), "%s/%s", except ?: "", entry->d_name);
+		if (!is_witness_name(entry->d_name) || (except && !access(path, F_OK)) ||
+		    fstatat(dirfd(stream), entry->d_name, &st, 0))
+			continue;
+		(void)file_describe(dir, entry->d_name, &found);
+		found.written_s = st.st_mtime;
+		fn(ctx, &found);
 	}
-	memcpy(file.name, name, NAME_BYTES);
-	r = file_load(dir, &file);
-	if (r)
-		return r;
-	for (size_t i = 0; i < CM_ARRAY_COUNT(file.page); i++)
-		if (!leg_record_decode_any(file.page[i], &log, &record) &&
-		    log == strtoull(name + strlen(PREFIX), NULL, 16) &&
-		    record.states.gen > summary.gen)
-			summary = witness_summary_of(log, &record);
-	return summary.gen ? visit(ctx, &summary) : -EBADMSG;
+	closedir(stream);
+}
+
+void witness_dirs_list(const struct witness_dirs *dirs, witness_list_fn *fn, void *ctx)
+{
+	dir_list(dirs->run, NULL, fn, ctx);
+	dir_list(dirs->state, dirs->run, fn, ctx);
+}
+
+int witness_files_remove(const char *dir, struct witness_version version)
+{
+	char name[2][NAME_BYTES], path[PATH_MAX];
+	struct witness_file found;
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(name); i++) {
+		(void)snprintf(name[i], NAME_BYTES, "%s%016" PRIx64, i ? FOREIGN : PREFIX,
+			       version.log);
+		if (!file_describe(dir, name[i], &found) && found.summary.gen > version.gen)
+			return -ESTALE;
+	}
+	for (size_t i = 0; i < CM_ARRAY_COUNT(name); i++) {
+		(void)snprintf(path, sizeof(path), "%s/%s", dir, name[i]);
+		if (unlink(path) && errno != ENOENT)
+			return -errno;
+	}
+	return 0;
 }
 
 int witness_dir_scan(const char *dir, witness_visit_fn *visit, void *ctx, struct cm_errmsg *err)

@@ -10,6 +10,8 @@
 #ifndef CM_DAEMON_WITNESS_H
 #define CM_DAEMON_WITNESS_H
 
+#include <time.h>
+
 #include "base/err.h"
 #include "lib/daemon/paths.h"
 #include "lib/format/witness_summary.h"
@@ -33,6 +35,27 @@ int witness_foreign_read(const struct witness_dirs *dirs, const char *uuid,
 /* Is @state_dir writable, and will it survive a reboot? 0, or a negative errno with @err. */
 int witness_dir_check(const char *state_dir, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* A file of this node, or one that it keeps for others. */
+struct witness_file {
+	struct witness_summary summary;	/* only the log is set if the file is damaged */
+	char uuid[DISK_UUID_BYTES];	/* "" if the file does not say */
+	bool is_all_current;
+	time_t written_s;
+};
+
+typedef void witness_list_fn(void *ctx, const struct witness_file *file);
+/* Calls @fn for the files of both directories; a cached one stands for the stored one. */
+void witness_dirs_list(const struct witness_dirs *dirs, witness_list_fn *fn, void *ctx);
+
+/*
+ * cmirrord's request "witness-remove logs=LOG:GEN,..." takes this many versions, in hexadecimal.
+ * It skips a log that is in use, or whose files have a later generation.
+ */
+#define WITNESS_REMOVALS_MAX 200U
+struct witness_version {
+	uint64_t log, gen;
+};
+
 /* ---- for cmirrord; @dir is either directory; 0 or a negative errno ---- */
 
 /* -ENOENT if there is no file, -EBADMSG if it is damaged; then the count is 0. */
@@ -45,6 +68,9 @@ int witness_foreign_add(const struct witness_dirs *dirs,
 			const struct witness_summary *summary) CM_MUST_CHECK;
 /* Copies the files that the cache lacks into it, and stores those that are only cached. */
 int witness_dirs_sync(const struct witness_dirs *dirs, struct cm_errmsg *err) CM_MUST_CHECK;
+
+/* Removes both kinds of file of a log, or with -ESTALE neither. */
+int witness_files_remove(const char *dir, struct witness_version version) CM_MUST_CHECK;
 
 typedef int witness_visit_fn(void *ctx, const struct witness_summary *summary);
 /* Visits all files. Fails if one is damaged, or if @visit does. */

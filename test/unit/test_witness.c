@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -203,6 +204,58 @@ static void queue_is_long(struct witness_writer *writer)
 	IS_INT(stored_count, COUNT, "no store gives up while the disk completes others");
 }
 
+static void file_take(void *found, const struct witness_file *file)
+{
+	*(struct witness_file *)found = *file;
+}
+
+static struct witness_file listed(void)
+{
+	struct witness_file found = { .uuid = "none" };
+
+	witness_dirs_list(&dirs, file_take, &found);
+	return found;
+}
+
+static void removal_done(void *ctx, const struct witness_version *gone, uint32_t count, int result)
+{
+	(void)gone;
+	*(int *)ctx = result ?: (int)count;
+}
+
+/* The number of logs that are gone, or the error. */
+static int removed(struct witness_writer *writer, uint64_t gen)
+{
+	struct witness_version version = { disk_uuid_hash(UUID), gen };
+	int result = -EINPROGRESS, r = witnesses_remove(writer, &version, 1, removal_done, &result);
+
+	while (!r && result == -EINPROGRESS)
+		loop_once(loop, 100);
+	return r ?: result;
+}
+
+static void removal(struct witness_writer *writer)
+{
+	struct witness_summary other = { .log = disk_uuid_hash(UUID), .gen = 12 };
+	struct leg_record last;
+	struct witness *witness;
+
+	OK(!strcmp(listed().uuid, UUID) && listed().summary.gen == 11 && !listed().is_all_current,
+	   "a file names its log");
+	if (!OK(!witness_open(writer, UUID, &last, &witness), "the log opens again"))
+		return;
+	OK(!removed(writer, 11) && vouched_after_reboot() == 11, "so its file is not removed");
+	witness_close(witness);
+	loop_once(loop, 0);
+	OK(!removed(writer, 10) && vouched_after_reboot() == 11, "nor is a later generation");
+	OK(!witness_foreign_add(&dirs, &other) && !removed(writer, 11) &&
+	   vouched_after_reboot() == 11, "also if it is kept for another node");
+	IS_INT(removed(writer, 12), 1, "otherwise it is removed");
+	IS_STR(listed().uuid, "none", "with both files, from both directories");
+	OK(!mknod(stored, S_IFREG | 0600, 0) && listed().summary.log == other.log &&
+	   !*listed().uuid && removed(writer, 0) == 1, "so is a damaged file");
+}
+
 static void writer_check(struct witness_writer *writer)
 {
 	struct leg_record last;
@@ -235,6 +288,7 @@ int main(void)
 	       !witness_writer_create(loop, helpers, &dirs, &writer), "a writer, after a reboot")) {
 		writer_check(writer);
 		queue_is_long(writer);
+		removal(writer);
 		witness_writer_destroy(writer);
 		helpers_destroy(helpers);
 		loop_destroy(loop);
