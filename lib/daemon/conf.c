@@ -24,6 +24,7 @@ void conf_defaults(struct conf *conf)
 {
 	*conf = (struct conf){.daemon_return_timeout_s = 60,
 			      .daemon_return_timeout_module_s = 300,
+			      .capacity_warning_percent = 90,
 			      .log_format = 2,
 			      .scrub_percent = 3,
 			      .snapshot_store_wait_s = 10,
@@ -119,6 +120,17 @@ static int scrub_apply(const struct conf_setting *node, struct conf *conf, struc
 	return 0;
 }
 
+static int u32_apply(const struct conf_setting *node, uint32_t max, uint32_t *value,
+		     struct cm_errmsg *err)
+{
+	int64_t number = 0;
+	int r = number_apply(node, max, &number, err);
+
+	if (!r)
+		*value = (uint32_t)number;
+	return r;
+}
+
 static int format_apply(const struct conf_setting *node, struct conf *conf, struct cm_errmsg *err)
 {
 	int64_t number = 0;
@@ -168,24 +180,14 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 		conf->is_repair_delay_set = true;
 		return r;
 	}
-	if (!strcmp(key, "no_path_timeout")) {
-		r = number_apply(node, 86400, &number, err);
-		if (!r)
-			conf->no_path_timeout_s = (uint32_t)number;
-		return r;
-	}
-	if (!strcmp(key, "snapshot_store_wait")) {
-		r = number_apply(node, 86400, &number, err);
-		if (!r)
-			conf->snapshot_store_wait_s = (uint32_t)number;
-		return r;
-	}
-	if (!strcmp(key, "resync_min_rate")) {
-		r = number_apply(node, UINT32_MAX, &number, err);
-		if (!r)
-			conf->resync_min_kib_s = (uint32_t)number;
-		return r;
-	}
+	if (!strcmp(key, "no_path_timeout"))
+		return u32_apply(node, 86400, &conf->no_path_timeout_s, err);
+	if (!strcmp(key, "snapshot_store_wait"))
+		return u32_apply(node, 86400, &conf->snapshot_store_wait_s, err);
+	if (!strcmp(key, "resync_min_rate"))
+		return u32_apply(node, UINT32_MAX, &conf->resync_min_kib_s, err);
+	if (!strcmp(key, "capacity_warning"))
+		return u32_apply(node, 100, &conf->capacity_warning_percent, err);
 	if (!strcmp(key, "log_format"))
 		return format_apply(node, conf, err);
 	if (!strcmp(key, "scrub_percent"))
@@ -195,9 +197,10 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 	if (!strcmp(key, "clvmd") || !strncmp(key, "clvmd/", 6))
 		return 0; /* a section of clvmd's own */
 	cm_err_set(err,
-		   "%s: unknown; known are allow_no_fencing, client, daemon_return_timeout, "
-		   "log_format, no_path_timeout, preferred_pv_tag, proxy_witness, repair_delay, "
-		   "resync_min_rate, scrub_percent, self_fence, snapshot_store_wait", key);
+		   "%s: unknown; known are allow_no_fencing, capacity_warning, client, "
+		   "daemon_return_timeout, log_format, no_path_timeout, preferred_pv_tag, "
+		   "proxy_witness, repair_delay, resync_min_rate, scrub_percent, self_fence, "
+		   "snapshot_store_wait", key);
 	return -EINVAL;
 }
 

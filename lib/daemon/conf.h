@@ -43,6 +43,7 @@ struct conf {
 	uint32_t no_path_timeout_s;		/* no_path_timeout = seconds, 0 = never */
 	uint32_t resync_min_kib_s;		/* resync_min_rate = KiB/s, 0 = none */
 	bool proxy_witness;			/* proxy_witness = 0|1 */
+	uint32_t capacity_warning_percent;	/* capacity_warning = 0..100, 0 = never */
 	uint32_t scrub_percent;			/* scrub_percent = 1..100 */
 	char preferred_pv_tag[CONF_TAG_MAX + 1];	/* without "@"; "" = none */
 };

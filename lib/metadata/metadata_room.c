@@ -38,8 +38,8 @@ static uint64_t marks_bytes(const char *text)
 	return bytes;
 }
 
-int metadata_room_check(const char *text, const char *vg, struct vgtext_room room, uint32_t legs,
-			struct cm_errmsg *err)
+/* The text with another LV, and with the reserve. 0 if the VG needs none. */
+static uint64_t needed_bytes(const char *text, struct vgtext_room room, uint32_t legs)
 {
 	uint64_t marks = marks_bytes(text), new_lvs = 2 + 2 * (uint64_t)legs;
 	uint64_t reserve = marks + count_of(text, "pe_start = ") * 2 * TAG_BYTES + SPARE_BYTES;
@@ -47,9 +47,21 @@ int metadata_room_check(const char *text, const char *vg, struct vgtext_room roo
 
 	reserve -= marked < marks ? marked : marks;	/* those are part of the text already */
 	reserve -= legs ? 0 : SPARE_BYTES / 2;
+	return marks || legs >= 2 ? room.text_bytes + new_lvs * LV_BYTES + reserve : 0;
+}
+
+uint32_t metadata_room_percent(const char *text, struct vgtext_room room)
+{
+	if (!room.area_bytes)
+		return 0;
+	return (uint32_t)(needed_bytes(text, room, 1) * 200 / room.area_bytes);
+}
+
+int metadata_room_check(const char *text, const char *vg, struct vgtext_room room, uint32_t legs,
+			struct cm_errmsg *err)
+{
 	/* An area holds two versions of the text. */
-	if (!room.area_bytes || (!marks && legs < 2) ||
-	    room.text_bytes + new_lvs * LV_BYTES + reserve <= room.area_bytes / 2)
+	if (!room.area_bytes || needed_bytes(text, room, legs) <= room.area_bytes / 2)
 		return 0;
 	cm_err_set(err, "the metadata of %s uses %" PRIu64 " of %" PRIu64 " KiB, and the rest is "
 		   "kept for failures and repairs. Add a small PV on each array with vgextend "

@@ -11,5 +11,7 @@
  */
 int metadata_room_check(const char *text, const char *vg, struct vgtext_room room, uint32_t legs,
 			struct cm_errmsg *err) CM_MUST_CHECK;
+/* How near it is to that refusal, which comes above 100. 0 for a VG without mirrors. */
+uint32_t metadata_room_percent(const char *text, struct vgtext_room room);
 
 #endif

@@ -46,6 +46,8 @@ static const struct {
 	    "reboot the nodes, one at a time"),
 	ROW(CONF_INVALID, "conf-invalid", WARNING, RISK,
 	    "correct cmirror.conf there, or the daemons cannot restart"),
+	ROW(CAPACITY, "capacity", WARNING, RISK,
+	    "make room, or change capacity_warning in cmirror.conf"),
 	ROW(HEARTBEAT, "heartbeat", WARNING, FAULT,
 	    "see cmirrorctl region status, and run cmirrorctl doctor there"),
 	ROW(HEARTBEAT_LOST, "heartbeat", CRITICAL, FAULT,

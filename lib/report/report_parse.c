@@ -51,6 +51,9 @@ static bool head_read(const struct object *object, struct report *report)
 	TEXT(report->provider, object, "provider");
 	TEXT(report->warning, object, "warning");
 	TEXT(report->proxy_for, object, "proxy_for");
+	report->has_proxy_gap = is(object, "proxy_gap", "1");
+	report->cluster_logs = u32_of(object, "cluster_logs");
+	report->cluster_logs_max = u32_of(object, "cluster_logs_max");
 	report->nodeid = u32_of(object, "nodeid");
 	TEXT(report->node_name, object, "node_name");
 	report->is_quorate = is(object, "quorate", "1");

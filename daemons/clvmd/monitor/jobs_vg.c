@@ -361,6 +361,7 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	job_tell("", (struct fact){ .type = FACT_LVS_END });
 	inventory_complete(pass.inventory, &pass.src, pass.tree);
 	inventory_add_devices(pass.inventory, pass.previous, pass.copies);
+	inventory_add_room(pass.inventory, pass.copies, view->newest->text);
 	if (run->vg->lockspace && inventory_has_shrunk(pass.inventory, pass.previous))
 		marks_notice_rollback(run->vg->name);
 	doc_set_number(pass.inventory, "stamp", view->newest->stamp);

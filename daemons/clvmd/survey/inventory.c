@@ -3,11 +3,13 @@
 #include "daemons/clvmd/survey/inventory.h"
 
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "lib/device/array_id.h"
 #include "lib/metadata/metadata_copies.h"
+#include "lib/metadata/metadata_room.h"
 #include "lib/metadata/move.h"
 #include "lib/mirror/failure_domain.h"
 #include "lib/mirror/mir_legs.h"
@@ -219,6 +221,19 @@ void inventory_add_devices(json_t *inventory, const json_t *previous,
 		doc_set_number(doc_child(inventory, "sizes"), copy->uuid,
 			       short_lun_size_sect(copy->path));
 	}
+}
+
+void inventory_add_room(json_t *inventory, const struct metadata_copies *copies, const char *text)
+{
+	struct vgtext_pvs pvs = { .pv = calloc(copies->count, sizeof(*pvs.pv)) };
+
+	for (uint32_t i = 0; pvs.pv && i < copies->count; i++)
+		if (copies->copy[i].text)
+			pvs.pv[pvs.count++] = (struct vgtext_pv){ .uuid = copies->copy[i].uuid,
+								  .path = copies->copy[i].path };
+	doc_set_number(inventory, "metadata_percent",
+		       metadata_room_percent(text, vgtext_room(&pvs)));
+	free(pvs.pv);
 }
 
 void inventory_add_short(json_t *inventory, const struct mir *mir)

@@ -40,6 +40,8 @@ void inventory_add_plain(json_t *inventory, const struct mir_src *src);
 /* After that: the array and metadata area of each PV, from @previous if it is missing. */
 void inventory_add_devices(json_t *inventory, const json_t *previous,
 			   const struct metadata_copies *copies);
+/* How full the metadata areas are, with the newest @text. */
+void inventory_add_room(json_t *inventory, const struct metadata_copies *copies, const char *text);
 /* Before inventory_complete(): the PVs that are too short for a located mirror. */
 void inventory_add_short(json_t *inventory, const struct mir *mir);
 /* Has one of those a new size? Otherwise it is known already, or was only grown on other nodes. */

@@ -89,6 +89,7 @@ static void status_add(json_t *doc, struct checks *checks, const json_t *probes)
 		report_snapshots_read(&report, CM_RUN_DIR, 1);
 	CM_ASSERT(!r);	/* no memory, as in doc.h */
 	survey_volumes(doc, &report, checks->end_ms);
+	survey_capacity(doc, &report, probes);
 	events_add(doc, &report);
 }
 

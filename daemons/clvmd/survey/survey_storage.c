@@ -189,6 +189,7 @@ static bool vg_add(json_t *doc, const char *name, json_t *probed, bool is_recent
 	(void)json_object_update(doc_child(doc, "mirrors"), doc_get(inventory, "mirrors"));
 	(void)json_object_update(doc_child(doc, "snapshots"), doc_get(inventory, "snapshots"));
 	doc_copy(probed, inventory, "stamp", NULL);	/* for survey_pvs() */
+	doc_copy(probed, inventory, "metadata_percent", NULL);	/* for survey_capacity() */
 	logs_add(inventory);
 	active_plain_add(vg);
 	short_pvs_add(doc, inventory);

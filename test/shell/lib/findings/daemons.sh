@@ -33,6 +33,15 @@ finding_conf_invalid() {
 	ended
 }
 
+finding_capacity() {
+	on 2 "mkdir -p /etc/cmirror && echo 'capacity_warning = 3' >> /etc/cmirror/cmirror.conf"
+	raised 'n2: the metadata area of vg is [0-9]+% full'
+	advises 'remove LVs, or add a PV'
+	problem_find capacity 'n2: 2 of at most 31 nodes run one mirror'
+	on 2 sed -i /capacity_warning/d /etc/cmirror/cmirror.conf
+	ended
+}
+
 finding_daemon_silent() {
 	signal 2 STOP cmirrord
 	raised 'n2: cmirrord does not answer'

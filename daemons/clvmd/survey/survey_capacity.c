@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* survey_capacity.c - the fixed capacities that are nearly used up, so that commands will fail. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/param.h>
+#include <sys/statvfs.h>
+
+#include "daemons/clvmd/survey/survey.h"
+#include "kmod/uapi/csnap_wire.h"
+#include "lib/daemon/conf.h"
+#include "lib/format/disk.h"
+#include "lib/report/snapshots.h"
+
+#define FREE_MIN_KIB 4096U
+
+struct gauge {
+	json_t *doc;
+	uint32_t warning_percent;
+};
+
+static void count_judge(const struct gauge *gauge, uint32_t used, uint32_t limit, const char *what,
+			const char *advice)
+{
+	if (limit && (uint64_t)used * 100 >= (uint64_t)limit * gauge->warning_percent)
+		survey_finding(gauge->doc, FINDING_CAPACITY, advice,
+			       "%u of at most %u %s", used, limit, what);
+}
+
+static void snapshots_judge(const struct gauge *gauge, const struct report *report)
+{
+	json_auto_t *origins = json_object();
+	char what[REPORT_TEXT_BYTES + 32];
+	uint32_t count = 0;
+
+	REPORT_EACH_SNAPSHOT(snapshot, report) {
+		if (snapshot->is_local)
+			continue;
+		doc_count(origins, snapshot->origin);
+		count++;
+	}
+	count_judge(gauge, count, CSNAPD_STORES_MAX, "shared snapshots are active on the node",
+		    "remove snapshots, or deactivate their origins");
+	DOC_EACH_MEMBER(origin, origins) {
+		(void)snprintf(what, sizeof(what), "snapshots of %s exist", DOC_KEY(origin));
+		count_judge(gauge, (uint32_t)json_integer_value(origin), CSNAP_STORES_PER_ORIGIN,
+			    what, "remove some of them");
+	}
+}
+
+static void metadata_judge(const struct gauge *gauge, const json_t *probes)
+{
+	DOC_EACH_MEMBER(vg, doc_get(probes, "vgs"))
+		if (doc_number(vg, "metadata_percent") >= gauge->warning_percent)
+			survey_finding(gauge->doc, FINDING_CAPACITY,
+				       "remove LVs, or add a PV with a larger area on each array; "
+				       "see Room for metadata in troubleshooting.md",
+				       "the metadata area of %s is %" PRIu64 "%% full", DOC_KEY(vg),
+				       doc_number(vg, "metadata_percent"));
+}
+
+static void space_judge(const struct gauge *gauge, const char *dir)
+{
+	struct statvfs fs;
+
+	if (!statvfs(dir, &fs) && fs.f_blocks && fs.f_bfree * fs.f_frsize < FREE_MIN_KIB << 10)
+		survey_finding(gauge->doc, FINDING_CAPACITY,
+			       "free some space, but delete no file in that directory",
+			       "the file system of %s has less than %u MiB free", dir,
+			       FREE_MIN_KIB >> 10);
+}
+
+void survey_capacity(json_t *doc, const struct report *report, const json_t *probes)
+{
+	struct cm_errmsg ignored;	/* survey_settings() reports it */
+	struct gauge gauge = { .doc = doc };
+	uint32_t members = 0;
+	struct conf conf;
+
+	if (report->has_proxy_gap)
+		survey_finding(doc, FINDING_CAPACITY, "free some memory, and restart cmirrord",
+			       "cmirrord cannot keep the witnesses of the other nodes");
+	conf_defaults(&conf);
+	(void)!conf_read(CM_CONF_FILE, &conf, &ignored);
+	gauge.warning_percent = conf.capacity_warning_percent;
+	if (!gauge.warning_percent)
+		return;
+	count_judge(&gauge, report->cluster_logs, report->cluster_logs_max,
+		    "mirrors are active in the cluster", "deactivate or remove mirrors");
+	for (uint32_t i = 0; i < report->mirror_count; i++)
+		members = MAX(members, report->mirror[i].member_count);
+	count_judge(&gauge, members, DISK_SLOTS_MAX - 1, "nodes run one mirror",
+		    "activate it on fewer nodes");
+	snapshots_judge(&gauge, report);
+	metadata_judge(&gauge, probes);
+	space_judge(&gauge, CM_RUN_DIR);
+	space_judge(&gauge, CM_STATE_DIR);
+}
