@@ -5,7 +5,7 @@
 
 /*
  * Opens a file or directory with the @flags of open(2), and locks it. Returns a descriptor to
- * close, -ETIMEDOUT, or another negative errno.
+ * close, -ETIMEDOUT, or another negative errno. The holder may unlink the file.
  */
 int file_lock_wait(const char *path, int flags, unsigned int wait_ms);
 

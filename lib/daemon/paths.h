@@ -35,10 +35,12 @@
 #define CLVMD_SOCKET		CM_RUN_DIR "/clvmd.sock"
 #define CHECKPOINT_FILE_PREFIX	CM_STATE_DIR "/checkpoint-"	/* then the UUID of a VG */
 #define UNDONE_FILE_PREFIX	CM_STATE_DIR "/undone-"		/* likewise */
+#define REMOVED_FILE_PREFIX	CM_STATE_DIR "/removed-"	/* likewise */
 #define CMLVM_PATH		CM_SBIN_DIR "/cmlvm"
 #define CM_CONF_FILE		CM_SYSCONF_DIR "/cmirror/cmirror.conf"
 
 #define COROSYNC_PIDFILE	"/run/corosync.pid"
+#define DMEVENTD_PIDFILE	"/run/dmeventd.pid"
 
 #define MODULE_DIR "/sys/module/dm_log_cmirror"	/* exists while the module is loaded */
 

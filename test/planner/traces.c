@@ -584,6 +584,19 @@ static void late_storage(void)
 	STARTS(AUTOSTART, 2000, "1002", "at once with another node, and never after a success");
 }
 
+static void purge(void)
+{
+	begin(1);
+	STARTS(PURGE, 100, "", "not without a change");
+	node.lockspace++;
+	STARTS(PURGE, 200, "111", "after a VG has started");
+	jobs[JOB_PURGE].result = JOB_DEFERRED;
+	node.stamp++;
+	STARTS(PURGE, 250, "215.1 245.3", "after a commit, and again while files are too young");
+	jobs[JOB_PURGE].result = 0;
+	STARTS(PURGE, 4000, "275.5 3875.6", "then hourly");
+}
+
 static void vgs(void)
 {
 	begin(2);
@@ -855,6 +868,7 @@ void traces_run(void)
 	maps();
 	inactive_logs();
 	shared_vgs();
+	purge();
 	late_storage();
 	vgs();
 	domains();

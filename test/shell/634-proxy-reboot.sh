@@ -5,13 +5,8 @@
 # long
 # subjects: arrays cluster policy
 # rig: trio-arrays --module all --script-time 900
-. "$RIG_SRC/test/shell/lib/policy.sh"
+. "$RIG_SRC/test/shell/lib/stored.sh"
 
-proxy_on() {
-	on_each "$1" "mkdir -p /etc/cmirror; echo 'proxy_witness = 1' >> /etc/cmirror/cmirror.conf
-		pkill -KILL -ox cmirrord; while pgrep -x cmirrord; do sleep 0.2; done
-		cmirrord && clvmd --await-quorum"
-}
 has_left() { ! on $((3 - $1)) corosync-quorumtool -l | has -w "n$1"; }
 
 proxy_on '1 2 3'

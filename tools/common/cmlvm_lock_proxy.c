@@ -18,7 +18,6 @@
 #include "lib/locking/lvmlockd.h"
 
 #define SOCKET_VARIABLE		"LVM_LVMLOCKD_SOCKET"
-#define DMEVENTD_PIDFILE	"/run/dmeventd.pid"
 
 enum { LISTENER_FD = STDERR_FILENO + 1, DAEMON_FD };
 

@@ -8,13 +8,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "lib/daemon/file_lock.h"
 #include "lib/daemon/temporary.h"
 
 #define PATH_BYTES	256
@@ -376,24 +375,9 @@ void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx)
 
 static int file_lock(const char *dm_uuid, const char *suffix, unsigned int wait_ms)
 {
-	static const struct timespec step = { .tv_nsec = 100 * 1000000 };
-	char path[PATH_BYTES];
-	int fd, r;
+	int fd = file_lock_wait(record_path(dm_uuid, suffix).text, O_RDWR | O_CREAT, wait_ms);
 
-	path_of(dm_uuid, suffix, path);
-	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-	if (fd < 0)
-		return -errno;
-	for (unsigned int waited_ms = 0;; waited_ms += 100) {
-		if (!flock(fd, LOCK_EX | LOCK_NB))
-			return fd;
-		if (waited_ms >= wait_ms)
-			break;
-		(void)nanosleep(&step, NULL);
-	}
-	r = errno == EWOULDBLOCK ? -EAGAIN : -errno;
-	(void)close(fd);
-	return r;
+	return fd == -ETIMEDOUT ? -EAGAIN : fd;
 }
 
 int record_lock(const char *dm_uuid, unsigned int wait_ms)

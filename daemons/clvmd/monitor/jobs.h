@@ -47,6 +47,7 @@ job_fn job_plain_lvm;						/* jobs_plain_lvm.c */
 job_fn job_map_filter, job_map_queueing;			/* jobs_no_path.c */
 job_fn job_heal, job_end_heal, job_stale_alarms;		/* jobs_healing.c */
 job_fn job_scrub, job_scrub_list;				/* jobs_scrub*.c */
+job_fn job_purge;						/* jobs_purge.c */
 job_fn job_stalls;						/* stalls.c */
 
 /* jobs_legs.c: the node of @pv in /dev, or "[unknown]". */

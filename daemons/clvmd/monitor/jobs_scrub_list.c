@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* jobs_scrub_list.c - makes the names, alarms and records of scrubs follow the LVs. */
-#include <dirent.h>
+/* jobs_scrub_list.c - makes the names, alarms and baselines of scrubs follow the LVs. */
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "daemons/clvmd/monitor/jobs.h"
@@ -17,7 +14,6 @@
 #include "lib/daemon/scrub_summary.h"
 
 #define NAME_BYTES	(2 * CVW_NAME_BYTES)
-#define KEEP_S		(7L * SCRUB_DAY_S)	/* the record of a removed LV */
 
 static void name_make(const struct model_lv *lv, char name[NAME_BYTES])
 {
@@ -117,36 +113,6 @@ static int mirror_list(const struct model_lv *lv)
 	return discards_watch(lv->dm_uuid, lv->data_dev, lv_can_miss_discards(lv));
 }
 
-static bool is_removed(const struct model *model, const char *dm_uuid)
-{
-	const struct model_lv *lv;
-
-	if (!cvw_dm_uuid_is_valid(dm_uuid) || model_lv_find(model, dm_uuid))
-		return false;
-	dm_list_iterate_items(lv, &model->lvs)
-		if (lv->listed_ms && !strncmp(lv->dm_uuid, dm_uuid, RECORD_VG_ID_LEN))
-			return lv->vg->metadata.state == JOB_IDLE && !lv->vg->metadata.result;
-	return false;
-}
-
-static void records_prune(const struct model *model)
-{
-	DIR *dir = opendir(SCRUB_RECORD_DIR);
-	const struct dirent *entry;
-	struct stat st;
-
-	if (!dir)
-		return;
-	while ((entry = readdir(dir)))
-		if (is_removed(model, entry->d_name) &&
-		    !fstatat(dirfd(dir), entry->d_name, &st, 0) &&
-		    st.st_mtime + KEEP_S < time(NULL)) {
-			baseline_remove(entry->d_name);
-			(void)unlinkat(dirfd(dir), entry->d_name, 0);
-		}
-	(void)closedir(dir);
-}
-
 int job_scrub_list(struct job_run *run)
 {
 	const struct model_lv *lv;
@@ -157,6 +123,5 @@ int job_scrub_list(struct job_run *run)
 	dm_list_iterate_items(lv, &run->model->lvs)
 		if (lv_can_be_scrubbed(lv) && mirror_list(lv))
 			r = -EIO;
-	records_prune(run->model);
 	return r;
 }

@@ -84,6 +84,7 @@ static const struct {
 	[JOB_PLAIN_LVM]	   = { IN_MONITOR, job_plain_lvm },
 	[JOB_LOCAL_STORES] = { IN_CHILD, job_local_stores },
 	[JOB_SCRUB_LIST]   = { IN_CHILD, job_scrub_list },
+	[JOB_PURGE]	   = { IN_CHILD, job_purge },
 	[JOB_SCRUB]	   = { IN_CHILD, job_scrub },
 	[JOB_STALE_ALARMS] = { IN_MONITOR, job_stale_alarms },
 	[JOB_DOMAINS]	   = { IN_CHILD, job_domains },

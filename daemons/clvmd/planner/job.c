@@ -53,6 +53,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_PLAIN_LVM]	   = { "plain-lvm",      1,  60,  120,  5, 60 },
 	[JOB_LOCAL_STORES] = { "local-stores",   1,  60,  120,  0,  0 },
 	[JOB_SCRUB_LIST]   = { "scrub-list",     1,  60,  120,  5, 60 },
+	[JOB_PURGE]	   = { "purge",          1,  60,  600, 30, 3600 },
 	[JOB_SCRUB]	   = { "scrub",          1,  60, 7200, 30, 60 },
 	[JOB_STALE_ALARMS] = { "stale-alarms",   1,   1,   60,  5, 60 },
 	[JOB_DOMAINS]	   = { "domains",        1,  60,  120,  1, 30 },

@@ -18,6 +18,7 @@ int model_init(struct model *model)
 		.redundancy = JOB_OF(model, JOB_REDUNDANCY), .expire = JOB_OF(model, JOB_EXPIRE),
 		.format = JOB_OF(model, JOB_FORMAT), .plain_lvm = JOB_OF(model, JOB_PLAIN_LVM),
 		.local_stores = JOB_OF(model, JOB_LOCAL_STORES),
+		.purge = JOB_OF(model, JOB_PURGE),
 		.scrub_list = JOB_OF(model, JOB_SCRUB_LIST), .scrub = JOB_OF(model, JOB_SCRUB),
 		.stale_alarms = JOB_OF(model, JOB_STALE_ALARMS),
 		.domains = JOB_OF(model, JOB_DOMAINS), .shared_vgs = JOB_OF(model, JOB_SHARED_VGS),

@@ -57,6 +57,9 @@ void repair_job_ended(const struct model *model, const struct job *job);
 void rule_healing(struct plan *plan);
 void heal_ended(struct model_lv *lv);
 
+/* rules_purge.c */
+void rule_purge(struct plan *plan);
+
 /* rules_scrub.c */
 void rule_scrub(struct plan *plan);
 

@@ -3,8 +3,10 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -72,11 +74,33 @@ static int list_save(const json_t *list, struct cm_errmsg *err)
 
 /* ---- changes ---- */
 
+/* The monitor then deletes the VG's other files, and this one last. */
+static void removal_note(const char *uuid, bool is_removed)
+{
+	char path[sizeof(REMOVED_FILE_PREFIX) + MIR_UUID_BYTES];
+
+	(void)snprintf(path, sizeof(path), REMOVED_FILE_PREFIX "%s", uuid);
+	if (is_removed)
+		(void)mknod(path, S_IFREG | 0600, 0);
+	else
+		(void)unlink(path);
+}
+
 /* It stays without a name, which overrides the older lists of other nodes. */
 static void vg_end(json_t *vg, uint64_t time_ms)
 {
+	json_auto_t *pvs = json_incref(doc_get(vg, "pvs"));
+
 	(void)json_object_clear(vg);
 	doc_set_number(vg, "time_ms", time_ms);
+	if (pvs)
+		doc_set(vg, "pvs", json_incref(pvs));
+}
+
+static void vg_remove(json_t *vg, const char *uuid)
+{
+	(void)json_object_del(vg, "pvs");
+	removal_note(uuid, true);
 }
 
 static void oldest_ended_remove(json_t *vgs)
@@ -107,14 +131,19 @@ static void scan_take(json_t *vgs, const json_t *scan, uint64_t time_ms)
 			       doc_get(known, "name") ? doc_number(known, "time_ms") : time_ms);
 		doc_set(vgs, DOC_KEY(found), json_incref(found));
 	}
+	DOC_EACH_MEMBER(found, doc_get(scan, "vgs"))
+		removal_note(DOC_KEY(found), false);
 	DOC_EACH_MEMBER(vg, vgs) {
-		if (!doc_get(vg, "name") || doc_get(doc_get(scan, "shared"), DOC_KEY(vg)))
+		if (doc_get(doc_get(scan, "shared"), DOC_KEY(vg)))
 			continue;
-		doc_set(vg, "missing", json_true());
-		if (!shared_vg_has_ended(scan, DOC_KEY(vg), vg))
-			continue;
-		autostart_forget(doc_text(vg, "name"));
-		vg_end(vg, time_ms);
+		if (doc_get(vg, "name") && shared_vg_has_ended(scan, DOC_KEY(vg), vg)) {
+			autostart_forget(doc_text(vg, "name"));
+			vg_end(vg, time_ms);
+		} else if (doc_get(vg, "name")) {
+			doc_set(vg, "missing", json_true());
+		}
+		if (doc_get(vg, "pvs") && shared_vg_is_removed(scan, DOC_KEY(vg), vg))
+			vg_remove(vg, DOC_KEY(vg));
 	}
 	oldest_ended_remove(vgs);
 }
@@ -158,6 +187,7 @@ static int vg_forget(struct work *w, struct cm_errmsg *err)
 		count++;
 		autostart_forget(w->words);
 		first_scan_remember(DOC_KEY(vg), w->words, 0, NULL);
+		vg_remove(vg, DOC_KEY(vg));
 		if (is_removed)
 			vg_end(vg, wall_ms());
 		else
@@ -185,6 +215,13 @@ static int known_vgs_say(struct work *w, struct cm_errmsg *err)
 }
 
 const struct work_ops work_known_vgs_ops = { .verb = "known-vgs", .prepare = known_vgs_say };
+
+json_t *shared_vgs_listed(void)
+{
+	json_auto_t *list = json_load_file(LIST_PATH, 0, NULL);
+
+	return doc_get(list, "read_ms") ? json_incref(doc_get(list, "vgs")) : NULL;
+}
 
 void survey_shared_vgs(json_t *doc, const json_t *probes)
 {

@@ -16,6 +16,8 @@ extern const struct work_ops work_known_vgs_ops;
 
 /* Runs LVM. Returns 0, JOB_DEFERRED if some VG is not started here, or an error with @err. */
 int shared_vgs_update(struct cm_errmsg *err) CM_MUST_CHECK;
+/* A new reference to the VGs by UUID, or NULL if LVM has not listed them in this boot. */
+json_t *shared_vgs_listed(void);
 
 /*
  * shared_vgs_scan.c: fills in the object @scan with what LVM finds now. 0 or an error with @err.
@@ -27,5 +29,7 @@ int shared_vgs_update(struct cm_errmsg *err) CM_MUST_CHECK;
 int shared_vgs_scan(json_t *scan, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Does @scan show that @vg, which it lacks as a shared VG, was given up on purpose? Pure. */
 bool shared_vg_has_ended(const json_t *scan, const char *uuid, const json_t *vg);
+/* And that it cannot return, because all its PVs have another use or none? */
+bool shared_vg_is_removed(const json_t *scan, const char *uuid, const json_t *vg);
 
 #endif

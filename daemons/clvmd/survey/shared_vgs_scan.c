@@ -57,6 +57,13 @@ bool shared_vg_has_ended(const json_t *scan, const char *uuid, const json_t *vg)
 	DOC_EACH_MEMBER(other, doc_get(scan, "shared"))
 		if (doc_is(other, "name", doc_text(vg, "name")))
 			return true;
+	return shared_vg_is_removed(scan, uuid, vg);
+}
+
+bool shared_vg_is_removed(const json_t *scan, const char *uuid, const json_t *vg)
+{
+	if (doc_get(doc_get(scan, "vgs"), uuid))
+		return false;
 	/* One PV proves nothing: it may have left the VG while this node was down. */
 	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
 		if (!doc_get(doc_get(scan, "pvs"), DOC_KEY(pv)))

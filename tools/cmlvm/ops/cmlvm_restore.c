@@ -201,7 +201,8 @@ static int abandoned_plan(struct restore *restore, const struct mir *mir)
 
 	leg_view_read(mir, &view);
 	good = view.states.gen ? all & ~reused & view.states.current : 0;
-	if (reused && good && !mir->move)
+	/* The witnesses of a stale leg may have been deleted, and only on some nodes. */
+	if ((reused || (good != all && !view.unreadable)) && good && !mir->move)
 		return resync_plan(restore, mir, good);
 	(void)fprintf(stderr, "  WARNING: %s/%s returns on extents that had been freed. Compare "
 		      "its legs with: cmirrorctl scrub start %s/%s\n", restore->vg, mir->lv_name,
