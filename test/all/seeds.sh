@@ -23,6 +23,8 @@ for start in 1 1201 2401 3601 4801; do
 	all_one "format 2, target, 1,200 seeds from $start" \
 		"$sim" --format 2 --client target --seeds 1200 --start $start
 done
+all_one 'stale marks and deleted witnesses, 10,000 seeds' \
+	"$sim" --format 2 --proxies --client mixed --class metadata --seeds 10000 --start 100001
 all_one 'arrays that stall, 50,000 seeds' \
 	"$sim" --format 2 --client target --class stall --seeds 50000 --start 100001
 all_one 'format 2, stock, 200 seeds' "$sim" --format 2 --client stock --seeds 200

@@ -9,6 +9,7 @@
 
 struct array_snapshot {
 	uint64_t gen;
+	struct vg_metadata metadata;
 	uint64_t block[SIM_BLOCKS_MAX];
 	uint8_t log[SIM_DEV_BYTES];
 };
@@ -82,6 +83,16 @@ int array_error(const struct sim_node *nd, uint32_t leg)
 	return (array->reserved_out & ~array->no_reads) >> nd->nr & 1 ? -EBADE : -EIO;
 }
 
+uint32_t arrays_readable(const struct sim_node *nd)
+{
+	uint32_t legs = 0;
+
+	for_each_leg(leg, leg_set_all(&nd->s->set))
+		if (!array_fails(nd, leg, false) && !array_stalls(nd, leg))
+			legs |= leg_bit(leg);
+	return legs;
+}
+
 uint32_t arrays_writable(const struct sim_node *nd)
 {
 	uint32_t legs = 0;
@@ -141,6 +152,7 @@ void array_snapshot(struct sim *s, uint32_t leg)
 		array->snapshot = malloc(sizeof(*array->snapshot));
 	CM_ASSERT(array->snapshot);
 	array->snapshot->gen = array->record.states.gen;
+	array->snapshot->metadata = array->metadata;
 	memcpy(array->snapshot->block, s->leg[leg].cur, sizeof(array->snapshot->block));
 	for (size_t off = 0; off < sizeof(array->snapshot->log); off += DISK_PAGE_BYTES)
 		if (is_page_used(s, off))
@@ -169,7 +181,7 @@ static void writes_abort(struct sim *s, uint32_t leg)
 			dio->result = -EIO;
 }
 
-bool array_restore(struct sim *s, uint32_t leg)
+bool array_restore_data(struct sim *s, uint32_t leg)
 {
 	struct array *array = &s->degraded->array[leg];
 	const struct array_snapshot *snapshot = array->snapshot;
@@ -184,6 +196,16 @@ bool array_restore(struct sim *s, uint32_t leg)
 	sim_leg_cache_lose(s, leg);
 	memcpy(s->leg[leg].cur, snapshot->block, sizeof(snapshot->block));
 	memcpy(s->leg[leg].dur, snapshot->block, sizeof(snapshot->block));
+	return true;
+}
+
+bool array_restore(struct sim *s, uint32_t leg)
+{
+	const struct array_snapshot *snapshot = s->degraded->array[leg].snapshot;
+
+	if (!array_restore_data(s, leg))
+		return false;
+	s->degraded->array[leg].metadata = snapshot->metadata;
 	for (size_t off = 0; off < sizeof(snapshot->log); off += DISK_PAGE_BYTES) {
 		if (!is_page_used(s, off))
 			continue;

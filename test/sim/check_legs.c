@@ -46,9 +46,15 @@ void check_log_changed(struct sim *s, uint32_t leg, uint32_t page_nr)
 static bool start_judge(const struct sim *s, struct legs_survey *survey, struct start *start)
 {
 	struct legs_log_facts facts = { 0 };
+	struct vg_metadata metadata = metadata_newest(s, start->visible |
+							 (s->set.images & ~s->set.logs));
 	struct legs_choice choice;
 
 	survey->missing = s->set.logs & ~start->visible;
+	survey->marked = metadata.marked;
+	survey->unvouched = s->degraded->unvouched;
+	if (metadata.is_removed && survey->missing)
+		return false;
 	if (legs_admit(&s->set, survey, &choice))
 		return false;
 	facts.is_continuous = !first_copy_is_outdated(s, choice.states.gen);
@@ -83,10 +89,11 @@ static void proxy_start_add(const struct sim_node *nd, struct legs_survey survey
 	struct start start = { .visible = known.visible };
 	struct sim *s = nd->s;
 
-	if (!summary)
+	if (!nd->has_daemon)
 		return;
 	survey.witnesses = (struct leg_witnesses){ .is_complete = true };
-	witness_summary_testify(summary, &s->set, &survey.witnesses);
+	if (summary)
+		witness_summary_testify(summary, &s->set, &survey.witnesses);
 	for (uint32_t nr = 0; nr < s->node_count; nr++)
 		if (!cmn_is_proxy_of(nd->cmn, nr + 1))
 			node_testify(&s->node[nr], true, &survey.witnesses);

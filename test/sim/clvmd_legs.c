@@ -25,6 +25,7 @@ static void witnesses_collect(const struct sim_node *nd, struct cml_pin *request
 	bool is_in_use = false;
 
 	memset(request->absent, 0, sizeof(request->absent));
+	witnesses->is_blank = s->opts.class == CLASS_METADATA;
 	for (const struct sim_node *peer = s->node; peer < s->node + s->node_count; peer++) {
 		if (peer->is_up && (!s->is_partitioned || peer->side == nd->side)) {
 			node_testify(peer, false, witnesses);
@@ -41,12 +42,7 @@ static void witnesses_collect(const struct sim_node *nd, struct cml_pin *request
 
 static uint32_t unreadable(const struct sim_node *nd)
 {
-	uint32_t legs = 0;
-
-	for_each_leg(leg, leg_set_all(&nd->s->set))
-		if (array_fails(nd, leg, false) || array_stalls(nd, leg))
-			legs |= leg_bit(leg);
-	return legs;
+	return leg_set_all(&nd->s->set) & ~arrays_readable(nd);
 }
 
 static void pin(struct sim_node *nd, enum sim_client client, struct cml_pin request)
@@ -98,6 +94,12 @@ static enum cml_pin_state admit(struct sim_th *th, struct sim_node *nd, enum sim
 	struct cml_pin request = { .wants_layout = client == SIM_STOCK, .force = nd->force,
 				   .missing = purpose == PIN_ACTIVATE ? unreadable(nd) : 0 };
 
+	if (purpose == PIN_ACTIVATE) {
+		request.marked = metadata_newest(nd->s, arrays_readable(nd)).marked;
+		request.unvouched = nd->s->degraded->unvouched;
+	}
+	if (request.marked)
+		sim_mark(nd->s, MARK_marked_starts);
 	if (!(request.missing & nd->s->set.logs) && !request.force) {
 		pin(nd, client, request);
 		if (pin_wait(th, nd) != CML_PIN_REFUSED)
@@ -228,7 +230,9 @@ void clvmd_watch_legs(struct sim_node *nd)
 	if (s->degraded->has_deadline)
 		drained_legs_report(nd, failed);
 	else
-		host_legs_event(nd, CMN_EV_LEGS_REACHABLE, failed);
+		sim_host_event(nd, &(struct cmn_event){ .type = CMN_EV_LEGS_REACHABLE,
+			.log = nd->log, .legs = failed, .id = failed & s->degraded->unvouched });
+	unvouched_legs_compare(nd);
 	if (s->is_healing && nd->legs.states.offline)
 		host_online(nd, nd->legs.states.offline);
 }

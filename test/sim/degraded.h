@@ -27,6 +27,13 @@ struct guard {
 	bool is_held;
 };
 
+/* What one version of LVM's metadata says about the mirror. */
+struct vg_metadata {
+	uint64_t seqno;
+	uint32_t marked;
+	bool is_removed;
+};
+
 struct array {
 	uint32_t stalled;		/* nodes */
 	struct guard guard[SIM_NODES];
@@ -39,6 +46,7 @@ struct array {
 	uint64_t committed_gen;		/* the last that included it */
 	struct array_snapshot *snapshot;
 	struct leg_record record;	/* on its log copy */
+	struct vg_metadata metadata;
 };
 
 /* The result of an activation that sees some of the arrays. */
@@ -64,6 +72,10 @@ struct degraded {
 	bool forbids_errors;		/* with dm-mirror too */
 	uint32_t overruled;		/* legs whose writes a forced start has given up */
 	uint32_t restored_current;	/* legs restored while current */
+	uint32_t unvouched;		/* legs with data on a PV without their record */
+	uint64_t seqno;			/* of the last commit of the metadata */
+	uint64_t other_logs;		/* that have begun */
+	bool has_other_logs;		/* more of them begin */
 	bool has_deadline;
 	bool is_forced;			/* a stale leg was declared current */
 	bool has_equal_ended;		/* a member has been without the state "equal legs" */
@@ -93,6 +105,7 @@ void arrays_configure(struct sim *s);	/* once the geometry is known */
 uint32_t leg_draw(struct sim *s, uint32_t legs);
 bool array_fails(const struct sim_node *nd, uint32_t leg, bool is_write);
 int array_error(const struct sim_node *nd, uint32_t leg);	/* of a failed write */
+uint32_t arrays_readable(const struct sim_node *nd);
 uint32_t arrays_writable(const struct sim_node *nd);
 void array_lose(struct sim *s, uint32_t leg, uint32_t nodes);
 void array_reserve(struct sim *s, uint32_t leg, uint32_t nodes);	/* against these */
@@ -103,6 +116,7 @@ void array_snapshot(struct sim *s, uint32_t leg);	/* replaces the last one */
 void array_snapshots_begin(struct sim *s, uint32_t leg);	/* every few seconds */
 /* Of an array that is not in use. False: it has no snapshot. */
 bool array_restore(struct sim *s, uint32_t leg);
+bool array_restore_data(struct sim *s, uint32_t leg);	/* but not its log copy */
 
 /* ---- array_faults.c ---- */
 void array_fault(struct sim *s);			/* any, for a while */
@@ -167,8 +181,20 @@ void host_online(struct sim_node *nd, uint32_t legs);
 void local_disk_fail(struct sim_node *nd, uint64_t for_us);
 void host_witness_store(struct sim_node *nd, const struct leg_record *record);
 void host_foreign_store(struct sim_node *nd, const struct witness_summary *summary);
+bool node_has_witness(const struct sim_node *nd);
+void host_witness_remove(struct sim_node *nd);
+/* From now on, the nodes store and remove the witnesses of other, short-lived logs. */
+void other_logs_begin(struct sim *s);
 /* Adds the node's answer to a witness request: now, or after a reboot. */
 void node_testify(const struct sim_node *nd, bool is_rebooted, struct leg_witnesses *witnesses);
+
+/* ---- metadata.c ---- */
+void metadata_begin(struct sim *s);
+struct vg_metadata metadata_newest(const struct sim *s, uint32_t legs);
+void metadata_commit(struct sim *s, uint32_t legs, struct vg_metadata metadata);
+enum witness_origin { WITNESS_NAMES_VG, WITNESS_OF_OLD_RELEASE, WITNESS_OF_UNLISTED_VG };
+void witness_purge(struct sim_node *nd, enum witness_origin origin);	/* if the rule allows it */
+void unvouched_legs_compare(struct sim_node *nd);
 
 /* ---- clvmd_legs.c ---- */
 enum pin_purpose { PIN_ACTIVATE, PIN_RELOAD, PIN_RESUME };

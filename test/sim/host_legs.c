@@ -47,16 +47,20 @@ struct sim_node *log_node_of(struct sim *s, const struct sim_ev *ev)
 	return nd->log && nd->log_gen == ev->b ? nd : NULL;
 }
 
+#define ROOM_LOGS 64u
+
 void host_proxy_start(struct sim_node *nd)
 {
 	struct witness_summary own = witness_summary_of(disk_uuid_hash(SIM_UUID), &nd->witness);
+	struct witness_summary other = { .log = nd->other_log, .gen = 1 };
 
 	if (!is_scripted(nd->s) && sim_chance(nd->s, 8))	/* proxy_witness is off */
 		return;
 	if (nd->foreign_witness.gen)
 		witness_summary_merge(&own, &nd->foreign_witness);
 	cmn_proxy_start(nd->cmn);
-	if ((own.gen && cmn_proxy_load(nd->cmn, &own)) || cmn_proxy_reserve(nd->cmn, 1))
+	if ((own.gen && cmn_proxy_load(nd->cmn, &own)) ||
+	    (other.log && cmn_proxy_load(nd->cmn, &other)) || cmn_proxy_reserve(nd->cmn, ROOM_LOGS))
 		sim_fail(nd->s, "setup", "no memory for the witness table");
 }
 

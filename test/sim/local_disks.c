@@ -5,6 +5,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "lib/core/cml_int.h"
+
 void local_disk_fail(struct sim_node *nd, uint64_t for_us)
 {
 	sim_trace(nd->s, nd, "its LOCAL DISK is read-only for %llu ms",
@@ -26,6 +28,57 @@ void node_testify(const struct sim_node *nd, bool is_rebooted, struct leg_witnes
 {
 	leg_witnesses_add(witnesses, &nd->s->set, is_rebooted ? &nd->stored_witness : &nd->witness);
 	witness_summary_testify(&nd->foreign_witness, &nd->s->set, witnesses);
+}
+
+bool node_has_witness(const struct sim_node *nd)
+{
+	return nd->witness.count || nd->foreign_witness.gen;
+}
+
+/* ---- removal ---- */
+
+static void log_forget(struct sim_node *nd, uint64_t log)
+{
+	cmn_proxy_forget(nd->cmn, log);
+	sim_host_event(nd, &(struct cmn_event){ .type = CMN_EV_TIMER });
+}
+
+void host_witness_remove(struct sim_node *nd)
+{
+	if (!is_writable(nd))
+		return;
+	sim_trace(nd->s, nd, "witness: REMOVED");
+	sim_mark(nd->s, MARK_witnesses_removed);
+	nd->witness = nd->stored_witness = (struct leg_record){ .count = 0 };
+	nd->foreign_witness = (struct witness_summary){ .gen = 0 };
+	check_starts_stale(nd->s);
+	log_forget(nd, disk_uuid_hash(SIM_UUID));
+}
+
+static void other_log_ev(struct sim *s, const struct sim_ev *ev)
+{
+	struct sim_node *nd = &s->node[sim_rand(s, s->node_count)];
+	uint64_t ended = nd->other_log;
+
+	(void)ev;
+	if (s->is_closing)
+		return;
+	sim_after(s, sim_between(s, 1, sim_chance(s, 2) ? 20 : 4000) * US_MS, other_log_ev);
+	if (!nd->has_daemon || !nd->cmn->proxy.is_started)
+		return;
+	nd->other_log = s->degraded->has_other_logs ? ++s->degraded->other_logs : 0;
+	if (nd->other_log)
+		(void)proxy_share_foreign(nd->cmn, &(struct witness_summary){ .log = nd->other_log,
+									      .gen = 1 });
+	if (ended)
+		sim_mark(s, MARK_other_logs_ended);
+	log_forget(nd, ended);
+}
+
+void other_logs_begin(struct sim *s)
+{
+	s->degraded->has_other_logs = true;
+	sim_after(s, 0, other_log_ev);
 }
 
 /* ---- the node's own record ---- */

@@ -72,6 +72,27 @@ static bool has_joined(const struct sim_node *nd, uint64_t unused)
 	return nd->has_daemon && nd->has_node_lock;
 }
 
+static bool has_no_witness(const struct sim_node *nd, uint64_t unused)
+{
+	(void)unused;
+	return !node_has_witness(nd);
+}
+
+static bool has_no_other_log(const struct sim_node *nd, uint64_t unused)
+{
+	(void)unused;
+	return nd->has_daemon &&
+	       cmn_proxy_count(nd->cmn) == (cmn_proxy_summary(nd->cmn, SIM_UUID) != NULL);
+}
+
+static bool sees_marks(const struct sim_node *nd, uint64_t legs)
+{
+	return metadata_newest(nd->s, arrays_readable(nd)).marked == legs;
+}
+
+static const struct goal purges = { "I13", "delete its witness", has_no_witness, HEAL_MAX_US };
+static const struct goal forgets = { "I13", "forget ended logs", has_no_other_log, HEAL_MAX_US };
+static const struct goal marks = { "I13", "update the marks", sees_marks, HEAL_MAX_US };
 static const struct goal joins = { "I13", "join the cluster", has_joined, HEAL_MAX_US };
 static const struct goal writes = { "I25", "write", has_written_since, PROGRESS_MAX_US };
 static const struct goal drops = { "I25", "drop the leg", has_dropped_any, PROGRESS_MAX_US };
@@ -759,6 +780,159 @@ static bool stall(struct sim *s, uint32_t leg)
 	return pause_s(s, 1);
 }
 
+/* ---- LVM's metadata ---- */
+
+static void lv_set_removed(struct sim *s, uint32_t legs, bool is_removed)
+{
+	struct vg_metadata metadata = metadata_newest(s, leg_set_all(&s->set));
+
+	metadata.is_removed = is_removed;
+	metadata_commit(s, legs, metadata);
+}
+
+static bool deactivate(struct sim *s)
+{
+	want_active(s, 0);
+	return await(s, ALL_NODES, &leaves, 0);
+}
+
+/* A node that was down deletes its witness later. vgcfgrestore then brings the LV back. */
+static bool removal_complete(struct sim *s, uint32_t leg)
+{
+	uint32_t all = leg_set_all(&s->set), down = sim_chance(s, 2) ? 2 : 0;
+
+	if (!deactivate(s))
+		return false;
+	if (down)
+		sim_node_crash(&s->node[1], "it is switched off");
+	keep_off(s, down);
+	lv_set_removed(s, all, true);
+	if (!await(s, ~down, &purges, 0))
+		return false;
+	boot_at(s, down, s->now_us);
+	if (!await(s, ALL_NODES, &purges, 0) || !await(s, ALL_NODES, &joins, 0) || !pause_s(s, 5))
+		return false;
+	lv_set_removed(s, all, false);
+	show_only(s, all & ~leg_bit(leg));
+	return await_refusal(s, 0, LEG_REFUSAL_NO_WITNESS);
+}
+
+/* Only node 2 knows that @leg is stale, whose array still has the LV. */
+static bool removal_while_away(struct sim *s, uint32_t leg)
+{
+	want_active(s, 2);
+	if (!await(s, ALL_NODES & ~2u, &leaves, 0))
+		return false;
+	array_lose(s, leg, ALL_NODES);
+	if (!await_degraded(s, 2, leg) || !deactivate(s))
+		return false;
+	if (sim_chance(s, 2))
+		lv_set_removed(s, leg_set_all(&s->set) & ~leg_bit(leg), true);
+	if (!pause_s(s, 10))
+		return false;
+	show_only(s, 0);
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		witness_purge(&s->node[nr], WITNESS_OF_UNLISTED_VG);
+	if (!pause_s(s, 10))
+		return false;
+	show_only(s, leg_bit(leg));
+	if (!await_refusal(s, 0, LEG_REFUSAL_STALE))
+		return false;
+	arrays_return(s, leg_set_all(&s->set));
+	lv_set_removed(s, leg_set_all(&s->set), false);
+	return true;
+}
+
+/* The metadata on @leg's array gets a mark that the record and the witnesses call outdated. */
+static bool rebuild_last(struct sim *s, uint32_t leg)
+{
+	if (!pause_s(s, 2) || !maintenance(s, leg) || !await_healthy(s) || !snapshot(s, leg) ||
+	    !await(s, ALL_NODES, &writes, s->now_us) || !deactivate(s))
+		return false;
+	metadata_commit(s, leg_set_all(&s->set), (struct vg_metadata){ .marked = leg_bit(leg) });
+	return true;
+}
+
+static bool mark_outdated(struct sim *s, uint32_t leg)
+{
+	if (!rebuild_last(s, leg) || !pause_s(s, 10))
+		return false;
+	show_only(s, leg_bit(leg));
+	want_active(s, 1);
+	return await(s, 1, &writes, s->now_us);
+}
+
+/* The leg's other PV was absent while the mirror was inactive, and returns with older data. */
+static bool unvouched_restored(struct sim *s, uint32_t leg)
+{
+	s->degraded->unvouched = leg_bit(leg);
+	if (!rebuild_last(s, leg))
+		return false;
+	(void)array_restore_data(s, leg);
+	show_only(s, leg_bit(leg));
+	return sim_chance(s, 2) || await_refusal(s, 0, LEG_REFUSAL_STALE);
+}
+
+/* Only the mark shows that @leg is stale, as when the nodes that ran it were reinstalled. */
+static bool mark_alone(struct sim *s, uint32_t leg)
+{
+	host_offline(s->node, leg_bit(leg));
+	if (!await_degraded(s, ALL_NODES, leg) || !await(s, 1, &marks, leg_bit(leg)))
+		return false;
+	for (struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++)
+		nd->wants_active = false;
+	if (!await(s, ALL_NODES, &leaves, 0))
+		return false;
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		if (!s->node[nr].log)
+			host_witness_remove(&s->node[nr]);
+	show_only(s, leg_bit(leg));
+	if (!await_refusal(s, 0, LEG_REFUSAL_STALE))
+		return false;
+	arrays_return(s, leg_set_all(&s->set));
+	want_active(s, ALL_NODES);
+	if (!await(s, ALL_NODES, &writes, s->now_us))
+		return false;
+	host_online(s->node, leg_bit(leg));
+	return true;
+}
+
+/* The marks lag behind the leg states, so they are wrong both ways. */
+static bool marks_lag(struct sim *s)
+{
+	for (uint32_t round = 0; round < 4; round++) {
+		uint32_t leg = leg_draw(s, s->set.images);
+
+		if (sim_chance(s, 3))
+			array_snapshot(s, leg);
+		array_break(s, leg);
+		arrays_return_after(s, leg_bit(leg), sim_between(s, 100, 6000) * US_MS);
+		if (!sim_run_until(s, s->now_us + sim_rand(s, 10 * US_S)))
+			return false;
+		if (sim_chance(s, 2))
+			continue;
+		sim_power_loss(s);
+		boot_at(s, ALL_NODES, s->now_us);
+		if (!pause_s(s, 5))
+			return false;
+	}
+	return true;
+}
+
+static bool metadata(struct sim *s, uint32_t leg)
+{
+	static bool (*const scripts[])(struct sim *s, uint32_t leg) = {
+		removal_complete, removal_while_away, mark_outdated, unvouched_restored, mark_alone,
+	};
+
+	s->degraded->needless_copies = 0;
+	metadata_begin(s);
+	if (s->set.logs != s->set.images)
+		return marks_lag(s);
+	return sim_chance(s, 6) ? marks_lag(s) :
+				  scripts[sim_rand(s, CM_ARRAY_COUNT(scripts))](s, leg);
+}
+
 static bool script_run(struct sim *s, uint32_t leg)
 {
 	switch (s->opts.class) {
@@ -772,6 +946,8 @@ static bool script_run(struct sim *s, uint32_t leg)
 		return restart(s, leg);
 	case CLASS_STALL:
 		return stall(s, leg);
+	case CLASS_METADATA:
+		return metadata(s, leg);
 	default:
 		return steps(s, leg);
 	}
@@ -787,6 +963,8 @@ bool scenario_run(struct sim *s)
 		degraded->needless_copies = UINT64_MAX << BUSY_REGIONS;
 	}
 	degraded->forbids_errors = s->opts.class == CLASS_OUTAGE || s->opts.class == CLASS_SITE;
+	if (s->opts.has_proxies)
+		other_logs_begin(s);
 	want_active(s, ALL_NODES);
 	if (!await_healthy(s) || !linger(s) || !script_run(s, leg_draw(s, s->set.images)))
 		return false;
@@ -795,6 +973,9 @@ bool scenario_run(struct sim *s)
 	boot_at(s, ALL_NODES, s->now_us);
 	want_active(s, ALL_NODES);
 	if (!await_healthy(s))
+		return false;
+	degraded->has_other_logs = false;
+	if (s->opts.has_proxies && !has_older_daemons(s) && !await(s, ALL_NODES, &forgets, 0))
 		return false;
 	if (degraded->needless_copies)
 		sim_mark(s, MARK_bounded_rebuilds);

@@ -333,6 +333,7 @@ struct sim_node {
 	struct leg_record witness;	/* in /run */
 	struct leg_record stored_witness;	/* on its local disk */
 	struct witness_summary foreign_witness;	/* likewise */
+	uint64_t other_log;		/* for which it has a file, or 0 */
 	uint64_t local_disk_back_us;
 	uint32_t witness_writes;
 	struct cmn_proxies proxies;	/* in /run */
@@ -427,7 +428,7 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 		 CLASS_LOG, CLASS_MIX, CLASS_RARE,
 		 /* log format 2 only; from CLASS_OUTAGE on they follow a script (scenarios.c) */
 		 CLASS_ARRAYS, CLASS_OUTAGE, CLASS_SITE, CLASS_SPLIT, CLASS_RESTART, CLASS_STEPS,
-		 CLASS_STALL, CLASS_END };
+		 CLASS_STALL, CLASS_METADATA, CLASS_END };
 
 /* Deliberate faults outside the allowed ones: each must be caught by a check. */
 #define SIM_MUTANTS(X) \
@@ -490,7 +491,8 @@ enum sim_mutant {
 	X(offlines) X(onlines) X(untracked) X(diverged) X(cut_off) X(provisional_records) \
 	X(witness_failures) X(witnesses_delegated) X(clones_refused) \
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \
-	X(proxy_starts) \
+	X(proxy_starts) X(stale_marks) X(marked_starts) X(legs_compared) X(witnesses_removed) \
+	X(other_logs_ended) \
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \
 	X(legs_skipped) \
 	X(layouts) X(marks_fetched) X(bounded_rebuilds) X(splits_decided) X(aimed_faults) \

@@ -221,7 +221,7 @@ static void self_fence(struct sim_node *nd, const char *why)
 
 static void notes_store(struct sim_node *nd, const struct cmn_proxy_notes *notes)
 {
-	const struct witness_summary *summary = cmn_proxy_next(nd->cmn, &(uint32_t){ 0 });
+	const struct witness_summary *summary = cmn_proxy_summary(nd->cmn, SIM_UUID);
 
 	nd->notes = *notes;
 	nd->noted = summary ? *summary : (struct witness_summary){ .gen = 0 };

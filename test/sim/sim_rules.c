@@ -71,6 +71,8 @@ static const struct {
 	RULE("I25", "flapping", MARK_flaps, MARK_backoffs),
 	RULE("I25", "maintenance", MARK_offlines, MARK_onlines),
 	RULE("I21", "a failed witness", MARK_witness_failures, MARK_witnesses_delegated),
+	RULE("I21", "stale marks", MARK_stale_marks, MARK_marked_starts, MARK_legs_compared),
+	RULE("I21", "witnesses end", MARK_witnesses_removed, MARK_other_logs_ended),
 	RULE("I33", "a clone", MARK_clones_refused),
 	RULE("I26", "a start", MARK_degraded_starts, MARK_refused_stale, MARK_refused_no_witness),
 	RULE("I26", "a forced start", MARK_forced_starts, MARK_diverged, MARK_refused_diverged),

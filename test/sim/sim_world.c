@@ -189,7 +189,8 @@ const char *sim_class_name(enum sim_class class)
 {
 	static const char *const names[] = { "steady", "crash", "daemon", "power", "partition",
 					     "legs", "log", "mix", "rare", "arrays", "outage",
-					     "site", "split", "restart", "steps", "stall" };
+					     "site", "split", "restart", "steps", "stall",
+					     "metadata" };
 
 	return names[class];
 }
