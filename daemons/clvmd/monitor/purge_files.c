@@ -202,6 +202,7 @@ static const struct kind kinds[] = {
 	KIND(CM_RUN_DIR "/metadata/.new:*", process),
 	KIND(CM_STATE_DIR "/.new:*", process),
 	KIND(SCRUB_RECORD_DIR "/.new:*", process),
+	KIND(CM_RUN_DIR "/silent-*", write),
 	KIND(CM_RUN_DIR "/witness-*.new", write),
 	KIND(CM_RUN_DIR "/foreign-*.new", write),
 	KIND(CM_STATE_DIR "/witness-*.new", write),
