@@ -1,18 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/ops/cmlvm_remote.h"
 
-#include <errno.h>
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "lib/daemon/command_client.h"
 #include "lib/daemon/command_stream.h"
-#include "lib/daemon/ctl.h"
-#include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
@@ -22,64 +19,25 @@
 #define PROMPT_END	"]: "
 
 struct session {
-	char id[24];
+	struct command_client client;
 	char tail[sizeof(PROMPT_END)];	/* of its error output */
-	int code;			/* -1 while it runs */
-	bool has_failed;
-	struct cm_errmsg err;
 };
 
-static void result_take(struct session *s, const char *result)
+static void on_output(void *ctx, bool is_error, const char *data, size_t len)
 {
-	char *text;
-
-	s->has_failed = strtol(result, &text, 10) != 0;
-	s->code = (int)strtol(text, NULL, 10);
-	cm_err_set(&s->err, "%s", text + strspn(text, " "));
-}
-
-static void reply_line(void *ctx, const char *key, const char *value)
-{
-	char data[COMMAND_OUTPUT_DATA];
 	struct session *s = ctx;
-	ssize_t len = command_line_decode(value, "out", data);
 
-	if (!strcmp(key, "id"))
-		(void)snprintf(s->id, sizeof(s->id), "%s", value);
-	if (!strncmp(value, "done ", 5))
-		result_take(s, value + 5);
-	if (len > 0) {
-		(void)fwrite(data, 1, (size_t)len, stdout);
-		(void)fflush(stdout);
-	}
-	len = command_line_decode(value, "err", data);
-	if (len > 0)
-		(void)fwrite(data, 1, (size_t)len, stderr);
-	for (ssize_t i = 0; i < len; i++) {
+	(void)fwrite(data, 1, len, is_error ? stderr : stdout);
+	(void)fflush(stdout);
+	for (size_t i = 0; is_error && i < len; i++) {
 		memmove(s->tail, s->tail + 1, sizeof(s->tail) - 2);
 		s->tail[sizeof(s->tail) - 2] = data[i];
 	}
 }
 
-static bool is_running(const struct session *s)
-{
-	return !s->has_failed && s->code < 0;
-}
-
-static void request_send(struct session *s, const char *request)
-{
-	if (is_running(s) &&
-	    ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, reply_line, s, &s->err))
-		s->has_failed = true;
-}
-
-/* Also fetches the output. */
 static void line_send(struct session *s, const char *line)
 {
-	char request[CTL_REQ_MAX];
-
-	(void)snprintf(request, sizeof(request), "command id=%s line=\"%s\"", s->id, line);
-	request_send(s, request);
+	command_client_send(&s->client, line);
 }
 
 static void words_send(struct session *s, const struct args *words)
@@ -114,15 +72,17 @@ int remote_run(const struct lv_user *node, const struct args *words)
 {
 	struct pollfd input = { .fd = STDIN_FILENO, .events = POLLIN };
 	uint64_t ping_ms = cm_clock_ms() + PING_MS;
-	struct session s = { .code = -1 };
+	struct session s = {
+		.client = { .on_output = on_output, .ctx = &s, .timeout_s = TIMEOUT_S },
+	};
 	bool is_interrupted = false;
 	char request[64];
 
 	(void)snprintf(request, sizeof(request), "command node=%u", node->nodeid);
 	interrupts_defer();
-	request_send(&s, request);
+	command_client_start(&s.client, request);
 	words_send(&s, words);
-	while (is_running(&s)) {
+	while (!s.client.has_ended) {
 		if (interrupts_seen() && !is_interrupted) {
 			is_interrupted = true;
 			line_send(&s, "interrupt");
@@ -135,9 +95,9 @@ int remote_run(const struct lv_user *node, const struct args *words)
 			line_send(&s, "ping");
 		}
 	}
-	if (!s.has_failed)
-		return s.code;
+	if (!s.client.has_failed)
+		return s.client.code;
 	(void)fprintf(stderr, "  No result from %s, which has the LV active: %s. Check with lvs "
-		      "before you repeat the command.\n", node->name, s.err.text);
+		      "before you repeat the command.\n", node->name, s.client.err.text);
 	return STOCK_FAILED;
 }
