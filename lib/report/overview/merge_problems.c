@@ -112,6 +112,15 @@ static void text_compose(json_t *entry, const json_t *problem, const json_t *arr
 			   count ? " and" : "; affects", snapshots, plural(snapshots));
 }
 
+/* What the problem is about. Its other names are causes or effects. */
+static void subject_add(json_t *entry, const json_t *problem)
+{
+	const char *set = doc_get(problem, "subject") ? doc_text(problem, "subject") : "nodes";
+
+	doc_printf(entry, "subject", "%.*s", (int)strlen(set) - 1, set);
+	doc_set(entry, "names", doc_sorted(doc_get(problem, set)));
+}
+
 static json_t *entry_of(const json_t *problem)
 {
 	json_auto_t *arrays = doc_sorted(doc_get(problem, "arrays"));
@@ -130,6 +139,7 @@ static json_t *entry_of(const json_t *problem)
 		doc_set(entry, "risks", doc_sorted(doc_get(problem, "risks")));
 		doc_copy(entry, problem, "accepted", NULL);
 	}
+	subject_add(entry, problem);
 	text_compose(entry, problem, arrays);
 	if (json_array_size(doc_get(entry, "lvs")) > 1 && *example && strstr(advice, example))
 		doc_printf(entry, "advice", "%s (likewise for the others)", advice);
