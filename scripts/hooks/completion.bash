@@ -10,52 +10,33 @@ _cmirror_mirrors() {
 		s/: .*//; s/--/ /g; s,-,/,; s/ /-/g; p'
 }
 
-# VG/LV of the LVs that have lost redundancy.
-_cmirror_dismissable() {
-	timeout 3 cmirrorctl stats --openmetrics 2> /dev/null |
-		command sed -n 's/^cmirror_alarm{lv="\([^"]*\)",kind="redundancy-lost".*/\1/p'
-}
-
-# Sets the caller's `said` to the words before the cursor that are no option and no option's value.
-_cmirror_said() { # _cmirror_said OPTIONS-WITH-A-VALUE...
-	local i
-	said=()
-	for ((i = 1; i < cword; i++)); do
-		if [[ " $* " == *" ${words[i]} "* ]]; then
-			((++i))
-		elif [[ ${words[i]} != -* ]]; then
-			said+=("${words[i]}")
-		fi
-	done
-}
-
 _cmirror_offer() { COMPREPLY=($(compgen -W "$*" -- "$cur")); }
 
-# The program says what fits here: words, and classes of names (tools/ctl/ctl_verbs.h).
+# The program says what fits here, within 3 s whatever hangs (tools/ctl/ctl_complete.c).
 _cmirrorctl() {
-	local cur prev words cword split item offers=() wants_files=false
-	_init_completion -s || return
+	local cur prev words cword split item items listed='' wants_files=false
+	_init_completion -s -n :@ || return
 
 	words=("${words[@]:1:cword-1}")
 	! "$split" || words+=("$prev")
-	for item in $(cmirrorctl --complete "${words[@]}" "$cur" 2> /dev/null); do
-		case $item in
-		:file) wants_files=true ;;
-		:mirror | :lv) offers+=("$(_cmirror_mirrors)") ;;
-		:dismissable) offers+=("$(_cmirror_dismissable)") ;;
-		:*) ;;
-		*) offers+=("$item") ;;
-		esac
-	done
-	_cmirror_offer "${offers[@]}"
+	items=$(cmirrorctl --complete "${words[@]}" "$cur" 2> /dev/null)
+	[[ $items != *:mirror* ]] || items+=$'\n'$(_cmirror_mirrors)
+	[[ $cur != *,* ]] || listed=${cur%,*},
+	while read -r item; do
+		[ "$item" != :file ] || wants_files=true
+		[[ $item == [!:]* && $listed$item == "$cur"* ]] && COMPREPLY+=("$listed$item")
+	done <<< "$items"
 	! "$wants_files" || _filedir
+	__ltrim_colon_completions "$cur"
 }
 
 _cmirror_logdump() {
-	local cur prev words cword said
+	local cur prev words cword word said=()
 	_init_completion || return
 
-	_cmirror_said ''
+	for word in "${words[@]:1:cword-1}"; do
+		[[ $word == -* ]] || said+=("$word")
+	done
 	if [[ $cur == -* ]]; then
 		_cmirror_offer --all --help --version
 	elif [ ${#said[@]} = 0 ]; then

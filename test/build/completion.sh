@@ -7,7 +7,7 @@
 . "$CM_TOP_SRCDIR/test/lib/tap.sh"
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
-export LC_ALL=C
+export LC_ALL=C COMP_WORDBREAKS=' =:'
 make -s -C "$CM_TOP_BUILDDIR/scripts" install DESTDIR="$dir" > /dev/null
 BASH_COMPLETION_USER_DIR=$(find "$dir" -name bash-completion)
 PATH=$CM_TOP_BUILDDIR/tools:$PATH
@@ -72,4 +72,16 @@ done <<-END
 	cmirrorctl map --svg $dir/pi|$dir/picture.svg
 	cmirror-logdump --all show $dir/pi|$dir/picture.svg
 END
+
+# With the names of a cluster. Test 791 checks that the program finds them.
+cmirrorctl() { printf '%s\n' @east @iqn.2020-01.x:b n1 "\$(touch $dir/ran)"; }
+while IFS='|' read -r line want; do
+	is "$line" "$(tab "$line")" "$want"
+done <<-END
+	cmirrorctl what-if @e|@east
+	cmirrorctl what-if n|n1
+	cmirrorctl leg offline /dev/sdb,@e|/dev/sdb,@east
+	cmirrorctl what-if @iqn.2020-01.x:|b
+END
+ok 'a name is never run' test ! -e "$dir/ran"
 tap_done
