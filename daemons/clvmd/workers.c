@@ -44,6 +44,7 @@ static const struct work_ops *const workers[] = {
 	&work_leg_change_ops, &work_lv_witness_ops, &work_copy_query_ops,
 	&work_late_writes_ops, &work_lv_use_ops, &work_command_ops, &work_lv_open_ops,
 	&work_pv_identity_ops, &work_accept_pv_ops, &work_vg_commit_ops, &work_finish_ops,
+	&work_report_ops,
 };
 
 const struct work_ops *worker_find(const char *verb)

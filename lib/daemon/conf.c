@@ -27,6 +27,7 @@ void conf_defaults(struct conf *conf)
 			      .capacity_warning_percent = 90,
 			      .log_format = 2,
 			      .scrub_percent = 3,
+			      .notify = NOTIFY_CONF_DEFAULTS,
 			      .snapshot_store_wait_s = 10,
 			      .self_fence = CONF_FENCE_REBOOT,
 			      .repair_delay_s = CONF_REPAIR_DELAY_S};
@@ -143,6 +144,17 @@ static int format_apply(const struct conf_setting *node, struct conf *conf, stru
 	return 0;
 }
 
+static int key_refuse(const char *key, struct cm_errmsg *err)
+{
+	cm_err_set(err,
+		   "%.63s: unknown; known are allow_no_fencing, capacity_warning, client, "
+		   "daemon_return_timeout, log_format, no_path_timeout, notify_delay, notify_mail, "
+		   "notify_mail_from, notify_program, notify_sendmail, notify_timeout, "
+		   "preferred_pv_tag, proxy_witness, repair_delay, "
+		   "resync_min_rate, scrub_percent, self_fence, snapshot_store_wait", key);
+	return -EINVAL;
+}
+
 static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errmsg *err)
 {
 	const char *key = node->key.text;
@@ -196,12 +208,7 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 		return tag_apply(&node->value, conf, err);
 	if (!strcmp(key, "clvmd") || !strncmp(key, "clvmd/", 6))
 		return 0; /* a section of clvmd's own */
-	cm_err_set(err,
-		   "%s: unknown; known are allow_no_fencing, capacity_warning, client, "
-		   "daemon_return_timeout, log_format, no_path_timeout, preferred_pv_tag, "
-		   "proxy_witness, repair_delay, resync_min_rate, scrub_percent, self_fence, "
-		   "snapshot_store_wait", key);
-	return -EINVAL;
+	return notify_conf_apply(node, &conf->notify) ? 0 : key_refuse(key, err);
 }
 
 static int fence_apply(const char *word, struct conf *conf, struct cm_errmsg *err)

@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/err.h"
+#include "lib/daemon/notify_conf.h"
 
 #define CONF_REPAIR_DELAY_S	30u
 #define CONF_TAG_MAX		56u
@@ -46,6 +47,7 @@ struct conf {
 	uint32_t capacity_warning_percent;	/* capacity_warning = 0..100, 0 = never */
 	uint32_t scrub_percent;			/* scrub_percent = 1..100 */
 	char preferred_pv_tag[CONF_TAG_MAX + 1];	/* without "@"; "" = none */
+	struct notify_conf notify;
 };
 
 void conf_defaults(struct conf *conf);

@@ -112,7 +112,7 @@ static int list_read(const char **at, struct conf_token *value, struct cm_errmsg
 		(void)consume(at, ',');
 	}
 	if (count != 1)
-		value->text[0] = '\0';
+		*value = (struct conf_token){ .is_quoted = false };
 	return r;
 }
 

@@ -13,7 +13,7 @@
 #include "base/assert.h"
 #include "base/err.h"
 
-#define CONF_TOKEN_BYTES 64u /* longer tokens are cut, and end in "..." */
+#define CONF_TOKEN_BYTES 256u /* longer tokens are cut, and end in "..." */
 
 struct conf_token {
 	char text[CONF_TOKEN_BYTES];
@@ -22,7 +22,7 @@ struct conf_token {
 
 struct conf_setting {
 	struct conf_token key;
-	struct conf_token value; /* empty for a section, or a list that has not exactly one item */
+	struct conf_token value; /* empty and unquoted for a section, or a list of not one item */
 };
 
 typedef int conf_setting_fn(void *ctx, const struct conf_setting *setting, struct cm_errmsg *err);

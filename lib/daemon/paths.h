@@ -36,6 +36,8 @@
 #define CHECKPOINT_FILE_PREFIX	CM_STATE_DIR "/checkpoint-"	/* then the UUID of a VG */
 #define UNDONE_FILE_PREFIX	CM_STATE_DIR "/undone-"		/* likewise */
 #define REMOVED_FILE_PREFIX	CM_STATE_DIR "/removed-"	/* likewise */
+#define NOTIFY_STATE_FILE	CM_RUN_DIR "/notify"	/* doc/internals/notifications.md */
+#define CMIRRORCTL_PATH		CM_SBIN_DIR "/cmirrorctl"
 #define CMLVM_PATH		CM_SBIN_DIR "/cmlvm"
 #define CM_CONF_FILE		CM_SYSCONF_DIR "/cmirror/cmirror.conf"
 

@@ -61,6 +61,8 @@ says 2 '^cmirrorctl: --interval is from 0.1 .*: nan$' cmirrorctl watch --interva
 says 2 '^cmirrorctl: --output needs' cmirrorctl stats --output x
 says 2 '^cmirrorctl: unexpected argument: v/l$' cmirrorctl stats --openmetrics --output x v/l
 says 2 '^cmirrorctl: one of them' cmirrorctl stats --json --openmetrics
+says 2 '^cmirrorctl: --timeout is from 1 to 500' cmirrorctl report --timeout 0
+says 2 '^cmirrorctl: notify needs a subcommand: test, status or monitor$' cmirrorctl notify
 says 0 '^cmirrorctl [0-9]' cmirrorctl --version
 says 0 '^Usage: cmirrorctl COMMAND' cmirrorctl -h
 says 0 '^Usage: cmirrorctl COMMAND' cmirrorctl --help --bogus

@@ -107,6 +107,10 @@ static void option_take(int nr, struct call *call)
 	if (nr == OPT_OLDER_THAN)
 		call->older_than_days = (unsigned int)number_read(optarg, 1, 3650,
 					"--older-than is from 1 to 3650 days");
+	call->is_local |= nr == OPT_LOCAL;
+	if (nr == OPT_TIMEOUT)
+		call->report_timeout_s = (unsigned int)number_read(optarg, 1, 500,
+					"--timeout is from 1 to 500 seconds");
 	if (nr == OPT_SVG)
 		call->svg = optarg;
 	if (nr == OPT_RATE)
@@ -219,7 +223,7 @@ static void call_check(const struct verb *verb, const struct call *call, const b
 	}
 	if (call->as_json && call->as_metrics)
 		usage_error("one of them", "--json, --openmetrics");
-	if (call->output && !call->as_metrics)
+	if (verb->run == verb_stats && call->output && !call->as_metrics)
 		usage_error("--output needs", "--openmetrics");
 	/* The file would go on saying that it is well, when that mirror has gone. */
 	if ((verb->names == NAMES_NONE || call->output || call->is_cluster_wide) && *call->names)

@@ -17,7 +17,8 @@
 #include "lib/report/report.h"
 #include "tools/common/ctl_screen.h"
 
-enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DIFFER = 3, EXIT_AT_RISK = 3 };
+enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DIFFER = 3, EXIT_AT_RISK = 3,
+		 EXIT_PARTIAL = 3 };
 /* The exit codes of health. */
 enum plugin_state { PLUGIN_OK, PLUGIN_WARNING, PLUGIN_CRITICAL, PLUGIN_UNKNOWN };
 
@@ -44,6 +45,8 @@ struct call {
 	const char *lockspace;		/* of region create, or NULL */
 	bool is_cluster_wide, shows_all;
 	const char *svg, *output;	/* files, or NULL */
+	bool is_local;			/* of report */
+	unsigned int report_timeout_s;	/* 0 = the default */
 	bool waits;			/* for the end of a scrub */
 	unsigned int older_than_days;	/* of scrub start; 0 = all */
 	uint64_t rate_bytes_s;		/* 0 = no limit */
@@ -56,6 +59,7 @@ struct call {
  */
 typedef int verb_fn(const struct call *call, struct cm_errmsg *err);
 verb_fn verb_status, verb_stats, verb_raw, verb_map, verb_watch, verb_top, verb_cluster;
+verb_fn verb_notify_monitor, verb_notify_status, verb_notify_test, verb_report;
 verb_fn verb_resync_start;
 verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_dismiss;
 verb_fn verb_health, verb_leg_offline, verb_leg_online, verb_force_activate, verb_force_metadata;

@@ -28,6 +28,7 @@ enum option_nr {
 	OPT_INTERVAL,
 	OPT_IO_DEADLINE,
 	OPT_JSON,
+	OPT_LOCAL,
 	OPT_LOCKSPACE,
 	OPT_METRICS,
 	OPT_MIRRORS,
@@ -39,6 +40,7 @@ enum option_nr {
 	OPT_REPAIR,
 	OPT_SNAPSHOT_MIRRORS,
 	OPT_SVG,
+	OPT_TIMEOUT,
 	OPT_WAIT,
 	OPT_YES,
 	OPT_END
@@ -46,7 +48,7 @@ enum option_nr {
 
 /*
  * The completion of a word is a list with "|" between its items. An item is a literal word, or a
- * class of names that scripts/hooks/completion.bash looks up:
+ * class of names:
  *	:file :mirror (active here) :lv (any mirror) :dismissable :vg :domain :array (with @) :node
  */
 struct ctl_option {

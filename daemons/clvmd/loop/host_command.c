@@ -12,6 +12,7 @@
 #include "lib/daemon/lg.h"
 
 #define PREFIX		"command "
+#define REPORT_START	"report "
 #define ABANDONED_MS	600000U		/* the client may only be stopped */
 #define BACKLOG_BYTES	(4U << 20)	/* further output is dropped */
 
@@ -51,9 +52,14 @@ static void on_end(void *ctx)
 
 static int order_take(struct host *h, uint64_t id, const char *line)
 {
-	static const char *const args[] = { "command", NULL };
-	bool is_start = !strcmp(line, "start");
+	bool is_report = !strncmp(line, REPORT_START, strlen(REPORT_START));
+	bool is_start = is_report || !strcmp(line, "start");
+	char words[32];
+	const char *const args[] = { is_report ? "report" : "command", is_report ? words : NULL,
+				     NULL };
 
+	if (is_report)
+		(void)snprintf(words, sizeof(words), "words=%.8s", line + strlen(REPORT_START));
 	for (struct command_job *job = h->commands.job; job < h->commands.job + COMMANDS_MAX;
 	     job++) {
 		if (is_start && !child_is_running(&job->child)) {
@@ -111,11 +117,19 @@ static void reply_keep(struct command_session *session, const struct cvw_msg *ms
 	session->lines_bytes += bytes;
 }
 
-static void session_begin(struct host *h, struct ctl_conn *conn, uint32_t nodeid)
+/* A report changes nothing, and is needed most without quorum. */
+static void session_begin(struct host *h, struct ctl_conn *conn, const struct ctl_req *req,
+			  uint32_t nodeid)
 {
 	struct command_session *session = session_find(h, 0);
+	struct cm_errmsg ignored;
+	char start[32] = "start";
+	uint64_t seconds;
+	bool is_report = !ctl_req_get_u64(req, "report", UINT16_MAX, &seconds, &ignored);
 
-	if (!session || !host_is_quorate(h)) {
+	if (is_report)
+		(void)snprintf(start, sizeof(start), REPORT_START "%" PRIu64, seconds);
+	if (!session || (!is_report && !host_is_quorate(h))) {
 		ctl_error(conn, -EAGAIN, "%s", session ? "this node has no quorum" :
 			  "too many commands of this node are running on others");
 		return;
@@ -125,7 +139,7 @@ static void session_begin(struct host *h, struct ctl_conn *conn, uint32_t nodeid
 	};
 	ctl_ok(conn);
 	ctl_put(conn, "id", "%" PRIu64, session->id);
-	order_send(h, session, "start");
+	order_send(h, session, start);
 }
 
 static void session_poll(struct host *h, struct ctl_conn *conn, uint64_t id, const char *line)
@@ -158,7 +172,7 @@ void command_control(struct host *h, struct ctl_conn *conn, const struct ctl_req
 	uint64_t number;
 
 	if (!ctl_req_get_u64(req, "node", UINT32_MAX, &number, &ignored))
-		session_begin(h, conn, (uint32_t)number);
+		session_begin(h, conn, req, (uint32_t)number);
 	else if (!ctl_req_get_u64(req, "id", UINT64_MAX, &number, &ignored) && is_printable(line))
 		session_poll(h, conn, number, line);
 	else

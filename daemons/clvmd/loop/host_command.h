@@ -3,7 +3,7 @@
  * host_command.h - relays the lines of lib/daemon/command_stream.h between a client on this node
  * and a worker on another. They travel as the REQUEST "command NODEID LINE" and as REPLY messages.
  *
- * Only the line "start" creates a worker, so no command runs twice. If either node leaves the
+ * Only the first line creates a worker, so no command runs twice. If either node leaves the
  * membership, the worker's input ends, and the client gets an error.
  */
 #ifndef CM_HOST_COMMAND_H
@@ -41,7 +41,10 @@ struct commands {
 	struct command_job job[COMMANDS_MAX];
 };
 
-/* "command node=N" answers id=. "command id=ID [line=TEXT]" answers line= for each new one. */
+/*
+ * "command node=N" answers id=; with report=SECONDS, the node sends its part of cmirrorctl report.
+ * "command id=ID [line=TEXT]" answers line= for each new one.
+ */
 void command_control(struct host *h, struct ctl_conn *conn, const struct ctl_req *req);
 /* False if this REQUEST or REPLY belongs to no command. */
 bool command_message(struct host *h, uint32_t from, const struct cvw_msg *msg);

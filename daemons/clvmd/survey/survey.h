@@ -6,6 +6,7 @@
 #include "daemons/clvmd/survey/checks.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/cluster/membership.h"
+#include "lib/daemon/notify_conf.h"
 #include "lib/report/overview/overview.h"
 #include "lib/report/report.h"
 
@@ -28,6 +29,7 @@ void survey_shared_vgs(json_t *doc, const json_t *probes);
 void survey_raid(json_t *doc, struct checks *own);
 void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes);
 void survey_settings(json_t *doc, struct checks *checks);
+void survey_notify(json_t *doc, const struct notify_conf *conf);
 void survey_daemons(json_t *doc, struct checks *checks);
 void survey_setup(json_t *doc, struct checks *checks, const struct report *report);
 

@@ -62,6 +62,7 @@ static void conf_judge(json_t *doc)
 	conf_defaults(&conf);
 	if (conf_read(CM_CONF_FILE, &conf, &err))
 		survey_finding(doc, FINDING_CONF_INVALID, NULL, "%s", err.text);
+	survey_notify(doc, &conf.notify);
 }
 
 /* A check that is late still ends, and serves the next report. */

@@ -137,26 +137,47 @@ static int streams_relay(pid_t pid, int input_fd, int out_fd, int err_fd)
 	}
 }
 
-static int command_run(struct work *w, struct cm_errmsg *err)
+static int program_relay(struct work *w, const char *path, char *const *argv,
+			 struct cm_errmsg *err)
 {
 	int in[2], out[2], errors[2], status;
-	char **argv = words_read();
 	pid_t pid = -1;
 
-	cm_err_set(err, "%s", argv ? "cannot start " CMLVM_PATH : "the command is incomplete");
+	cm_err_set(err, "cannot start %s", path);
 	(void)signal(SIGINT, SIG_DFL);
-	if (argv && !pipe2(in, O_CLOEXEC) && !pipe2(out, O_CLOEXEC) && !pipe2(errors, O_CLOEXEC))
-		pid = process_spawn(CMLVM_PATH, argv, (struct process){
+	if (!pipe2(in, O_CLOEXEC) && !pipe2(out, O_CLOEXEC) && !pipe2(errors, O_CLOEXEC))
+		pid = process_spawn(path, argv, (struct process){
 			PROCESS_FDS(in[0], out[1], errors[1]), .orphan_signal = SIGINT });
 	if (pid < 0)
 		return -EIO;
 	(void)close(out[1]);
 	(void)close(errors[1]);
-	work_say("log %s in %s", argv[2], argv[1]);
 	status = streams_relay(pid, in[1], out[0], errors[0]);
 	cm_err_set(err, "the command was ended by a signal");
 	(void)snprintf(w->note, sizeof(w->note), "%d", WEXITSTATUS(status));
 	return WIFEXITED(status) ? 0 : -EINTR;
 }
 
+static int command_run(struct work *w, struct cm_errmsg *err)
+{
+	char **argv = words_read();
+
+	cm_err_set(err, "the command is incomplete");
+	if (!argv)
+		return -EIO;
+	work_say("log %s in %s", argv[2], argv[1]);
+	return program_relay(w, CMLVM_PATH, argv, err);
+}
+
 const struct work_ops work_command_ops = { .verb = "command", .prepare = command_run };
+
+static int report_run(struct work *w, struct cm_errmsg *err)
+{
+	const char *const argv[] = { "cmirrorctl", "report", "--local", "--output", "-",
+				     "--timeout", w->words, NULL };
+
+	work_say("log collecting a support archive");
+	return program_relay(w, CMIRRORCTL_PATH, (char *const *)argv, err);
+}
+
+const struct work_ops work_report_ops = { .verb = "report", .prepare = report_run };

@@ -9,5 +9,7 @@
 extern const struct work_ops work_lv_use_ops;
 /* Runs cmlvm for lib/daemon/command_stream.h, and outlives it. Its note is the exit code. */
 extern const struct work_ops work_command_ops;
+/* The same for cmirrorctl report --local. The words are its time limit in seconds. */
+extern const struct work_ops work_report_ops;
 
 #endif

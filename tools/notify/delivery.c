@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/notify/delivery.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/process.h"
+#include "tools/notify/message.h"
+
+#define ARGUMENTS_MAX (CONF_TOKEN_BYTES / 2 + 8)
+
+const char *const channel_names[CHANNEL_END] = { "mail", "program" };
+
+const char *channel_target(const struct notify_conf *conf, enum channel_id channel)
+{
+	return channel == CHANNEL_MAIL ? conf->mail : conf->program;
+}
+
+/* In a session of its own, so that a timeout also ends what a script has started. */
+static int spawn(struct delivery *delivery, const char *const *argv, const char *input,
+		 struct cm_errmsg *err)
+{
+	struct memory_file file = { .fd = -1 };
+	pid_t pid = -1;
+	int r;
+
+	if (input && !access(*argv, X_OK))
+		file = memory_file_create(input);
+	if (file.fd >= 0 && !lseek(file.fd, 0, SEEK_SET))
+		pid = process_fork((struct process){
+			PROCESS_FDS(file.fd, STDERR_FILENO, STDERR_FILENO) });
+	if (!pid) {
+		sigset_t none;
+
+		(void)sigemptyset(&none);
+		(void)sigprocmask(SIG_SETMASK, &none, NULL);
+		(void)setsid();
+		(void)execv(*argv, (char *const *)argv);
+		perror(*argv);
+		_exit(127);
+	}
+	r = pid < 0 ? -errno : 0;
+	if (file.fd >= 0)
+		(void)close(file.fd);
+	if (r)
+		cm_err_set(err, "cannot run %s: %s", *argv, cm_strerror(r));
+	delivery->pid = r ? 0 : pid;
+	(void)snprintf(delivery->path, sizeof(delivery->path), "%s", *argv);
+	return r;
+}
+
+static int mail_start(struct delivery *delivery, const struct notify_conf *conf, const char *text,
+		      struct cm_errmsg *err)
+{
+	const char *argv[ARGUMENTS_MAX] = { conf->sendmail, "-i" };
+	size_t count = 2;
+
+	if (*conf->mail_from) {
+		argv[count++] = "-f";
+		argv[count++] = conf->mail_from;
+	}
+	for (char *rest = strdupa(conf->mail); rest;) {
+		const char *address = strsep(&rest, NOTIFY_ADDRESS_SEPARATORS);
+
+		if (*address)
+			argv[count++] = address;
+	}
+	return spawn(delivery, argv, text, err);
+}
+
+int delivery_start(struct delivery *delivery, const struct notify_conf *conf,
+		   enum channel_id channel, const json_t *changes, const json_t *view,
+		   struct cm_errmsg *err)
+{
+	const json_t *first = json_array_get(changes, 0);
+	const char *argv[] = { conf->program, doc_text(first, "event"), doc_text(first, "severity"),
+			       doc_text(first, "kind"), doc_text(first, "text"), NULL };
+	bool is_mail = channel == CHANNEL_MAIL;
+	char *text = is_mail ? message_mail(conf, changes, view) : message_json(first, view);
+	int r = is_mail ? mail_start(delivery, conf, text, err) : spawn(delivery, argv, text, err);
+
+	free(text);
+	delivery->end_ms = cm_clock_ms() + 1000ULL * conf->timeout_s;
+	if (r)
+		return r;
+	return is_mail ? (int)json_array_size(changes) : 1;
+}
+
+int delivery_poll(struct delivery *delivery, struct cm_errmsg *err)
+{
+	int status = -1;
+	pid_t pid = delivery->pid, ended = waitpid(pid, &status, WNOHANG);
+
+	if (!ended && cm_clock_ms() < delivery->end_ms)
+		return -EINPROGRESS;
+	delivery->pid = 0;
+	if (!ended) {
+		(void)kill(-pid, SIGKILL);
+		(void)kill(pid, SIGKILL);
+		cm_err_set(err, "%s did not end within notify_timeout", delivery->path);
+		return -ETIMEDOUT;
+	}
+	if (WIFEXITED(status))
+		cm_err_set(err, "%s exited with status %d", delivery->path, WEXITSTATUS(status));
+	else
+		cm_err_set(err, "%s was ended by signal %d", delivery->path, WTERMSIG(status));
+	return status ? -EIO : 0;
+}
