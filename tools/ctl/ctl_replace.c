@@ -558,6 +558,14 @@ static int dead_replace(struct replacement *job)
 	return r ? r : old_pvs_remove(job, true);
 }
 
+static bool has_mirror_to_move(const struct replacement *job)
+{
+	INVENTORY_EACH(mirror, job->inventory.mirrors)
+		if (can_move(job, mirror->mir))
+			return true;
+	return false;
+}
+
 static int extents_move(struct replacement *job)
 {
 	const struct step move = { "moving", can_move, leg_move };
@@ -568,7 +576,8 @@ static int extents_move(struct replacement *job)
 		r = mirrors_step(job, move);
 	INVENTORY_EACH(mirror, job->inventory.mirrors)
 		job->failures += needs_move(job, mirror->mir) && !can_move(job, mirror->mir);
-	INVENTORY_EACH(pv, job->inventory.pvs) {
+	/* A mirror that was created meanwhile needs another pass first. */
+	INVENTORY_EACH(pv, has_mirror_to_move(job) ? NULL : job->inventory.pvs) {
 		struct words command = { 1, { "pvmove" } };
 
 		if (r || job->failures || !pv->is_old || !pv->is_used)
