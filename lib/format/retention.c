@@ -9,6 +9,5 @@ bool retention_has_ended(const struct retention_evidence *evidence)
 	if (evidence->names_vg)
 		return evidence->vg == VG_COMPLETE || evidence->vg == VG_REMOVED;
 	/* The loss of a record that rules out no leg can only cause a refusal. */
-	return evidence->are_vgs_complete &&
-	       (evidence->is_all_current || !evidence->has_unlisted_vg);
+	return evidence->are_vgs_complete && evidence->is_all_current;
 }

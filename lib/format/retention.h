@@ -27,7 +27,6 @@ struct retention_evidence {
 	/* For a file that does not */
 	bool is_all_current;	/* it rules out no leg */
 	bool are_vgs_complete;	/* every shared VG that this node has listed */
-	bool has_unlisted_vg;	/* an older release has seen a PV fail in a VG that is not listed */
 };
 
 bool retention_has_ended(const struct retention_evidence *evidence);

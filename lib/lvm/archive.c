@@ -3,7 +3,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fnmatch.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -22,8 +21,10 @@
 static bool index_parse(const char *name, const char *vg, unsigned long *index)
 {
 	size_t len = strlen(vg);
+	int end = 0;
 
-	if (strncmp(name, vg, len) != 0 || strrchr(name, '_') != name + len)
+	if (strncmp(name, vg, len) != 0 || sscanf(name + len, "_%*[0-9]-%*[0-9].vg%n", &end) ||
+	    !end || name[len + (size_t)end])
 		return false;
 	*index = strtoul(name + len + 1, NULL, 10);
 	return true;
@@ -52,7 +53,7 @@ static void old_files_remove(DIR *dir, const struct dm_config_tree *config, cons
 
 	rewinddir(dir);
 	while ((entry = readdir(dir)) != NULL)
-		if (index_parse(entry->d_name, vg, &index) && !fnmatch("*.vg", entry->d_name, 0) &&
+		if (index_parse(entry->d_name, vg, &index) &&
 		    index < newest && (int64_t)(newest - index) >= count &&
 		    !fstatat(dirfd(dir), entry->d_name, &st, 0) &&
 		    (time(NULL) - st.st_mtime) / DAY_S >= days)

@@ -51,13 +51,13 @@ on_all vgchange -qq --lock-stop other
 for array in c d; do array_fail $array; done
 crash_fenced 2
 on 1 lvremove -qq vg/old vg/gone
-on 1 "touch -d '2 hours ago' /run/cmirror/text.{1,4000000} /var/lib/cmirror/forked-new
+on 1 "touch -d '2 hours ago' /run/cmirror/text.{1,4000000}
 	touch -d '100 days ago' /var/lib/cmirror/forked-old"
 deletion_wait 1 "${witness[vg/gone]}"
-wait_for 90 'the end of the other files' has_no_file_of 1 "$gone_id" text.4000000 forked-old
+wait_for 90 'the end of the other files' has_no_file_of 1 "$gone_id" text.4000000
 has_witnesses 1 "${witness[vg/kept]}" "${witness[vg/old]}" "${witness[other/new]}" \
 	"${witness[other/old]}"
-on 1 rm /run/cmirror/text.1 /var/lib/cmirror/forked-new
+on 1 rm /run/cmirror/text.1 /var/lib/cmirror/forked-old
 
 echo "== they return, and node 2 deletes what it has"
 for array in c d; do array_restore $array; done

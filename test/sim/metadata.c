@@ -62,7 +62,6 @@ void witness_purge(struct sim_node *nd, enum witness_origin origin)
 		.is_all_current = !nd->foreign_witness.gen &&
 				  nd->witness.states.current == leg_set_all(&s->set),
 		.are_vgs_complete = is_complete || origin == WITNESS_OF_UNLISTED_VG,
-		.has_unlisted_vg = origin == WITNESS_OF_UNLISTED_VG,
 	};
 	if (nd->has_daemon && !nd->log && node_has_witness(nd) && retention_has_ended(&evidence))
 		host_witness_remove(nd);

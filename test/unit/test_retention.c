@@ -14,12 +14,11 @@ int main(void)
 	OK(!ENDS(.names_vg = true, .vg = VG_UNKNOWN, .are_vgs_complete = true),
 	   "its VG is exported, or not listed yet");
 
-	OK(ENDS(.are_vgs_complete = true), "a file without a VG, for an LV that no VG has");
-	OK(!ENDS(.are_vgs_complete = true, .is_named = true), "but not if one has it");
+	OK(ENDS(.are_vgs_complete = true, .is_all_current = true),
+	   "a file without a VG, for an LV that no VG has");
+	OK(!ENDS(.are_vgs_complete = true, .is_all_current = true, .is_named = true),
+	   "but not if one has it");
 	OK(!ENDS(.is_all_current = true), "nor while any VG is incomplete");
-	OK(!ENDS(.are_vgs_complete = true, .has_unlisted_vg = true),
-	   "a stale leg may be of a VG that only an older release has seen");
-	OK(ENDS(.are_vgs_complete = true, .has_unlisted_vg = true, .is_all_current = true),
-	   "which does not keep the other files");
+	OK(!ENDS(.are_vgs_complete = true), "a stale leg may be of a VG that this node never saw");
 	return tap_done();
 }

@@ -26,7 +26,7 @@ struct purge {
 	json_t *pvs;		/* each as its UUID, its pv_key() and its pv_number() */
 	struct dm_hash_table *lvs;	/* by disk_uuid_hash() of the dm UUID */
 	bool knows_all_vgs;	/* otherwise the two sets may lack some */
-	bool are_vgs_complete, has_unlisted_vg;
+	bool are_vgs_complete;
 };
 
 /* purge_vgs.c: reads the metadata of all started VGs from their PVs. 0 or -ENOMEM. */

@@ -23,7 +23,6 @@
 
 #define YOUNG_S		30
 #define TEMPORARY_S	3600		/* its process may be in another pid namespace */
-#define SAVED_TEXT_S	(90L * 86400)
 
 struct found {
 	const char *path;
@@ -102,11 +101,6 @@ static bool lock_proxy_has_ended(const struct purge *purge, const struct found *
 	return process_has_ended(purge, file) &&
 	       (stat(DMEVENTD_PIDFILE, &dmeventd) ||
 		labs(dmeventd.st_mtime - file->written_s) > TEMPORARY_S);
-}
-
-static bool saved_text_has_ended(const struct purge *purge, const struct found *file)
-{
-	return purge->started_s - file->written_s > SAVED_TEXT_S;
 }
 
 /* ---- removal; these return false if the file is in use ---- */
@@ -207,9 +201,6 @@ static const struct kind kinds[] = {
 	KIND(CM_RUN_DIR "/foreign-*.new", write),
 	KIND(CM_STATE_DIR "/witness-*.new", write),
 	KIND(CM_STATE_DIR "/foreign-*.new", write),
-
-	KIND(CM_STATE_DIR "/forked-*", saved_text),
-	KIND(CM_STATE_DIR "/rescue-*", saved_text),
 };
 
 /* A time far in the future is from before the clock was set back. */

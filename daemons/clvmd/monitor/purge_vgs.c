@@ -49,7 +49,6 @@ struct retention_evidence purge_lv_evidence(const struct purge *purge, uint64_t 
 		.vg = cvw_dm_uuid_is_valid(dm_uuid) ?
 			purge_vg_standing(purge, dm_uuid + strlen(DM_PREFIX)) : VG_UNKNOWN,
 		.are_vgs_complete = purge->knows_all_vgs && purge->are_vgs_complete,
-		.has_unlisted_vg = purge->has_unlisted_vg,
 	};
 }
 
@@ -149,34 +148,19 @@ static void listed_vgs_add(struct purge *purge, json_t *vgs)
 	}
 }
 
-/* Calls @fn with the rest of each path that begins with @prefix, if that VG is unknown so far. */
-static void unknown_vgs_each(struct purge *purge, const char *prefix, const json_t *listed,
-			     void (*fn)(struct purge *purge, const char *vg_uuid))
+static void removed_vgs_add(struct purge *purge)
 {
-	char pattern[PATH_MAX];
 	glob_t files;
 
-	(void)snprintf(pattern, sizeof(pattern), "%s*", prefix);
-	if (glob(pattern, GLOB_NOSORT, NULL, &files))
+	if (glob(REMOVED_FILE_PREFIX "*", GLOB_NOSORT, NULL, &files))
 		return;
 	for (char **path = files.gl_pathv; *path; path++) {
-		const char *vg_uuid = *path + strlen(prefix);
+		const char *vg_uuid = *path + strlen(REMOVED_FILE_PREFIX);
 
-		if (!purge_vg_standing(purge, vg_uuid) && !doc_get(listed, vg_uuid))
-			fn(purge, vg_uuid);
+		if (!purge_vg_standing(purge, vg_uuid))
+			standing_set(purge, vg_uuid, VG_REMOVED);
 	}
 	globfree(&files);
-}
-
-static void removal_note(struct purge *purge, const char *vg_uuid)
-{
-	standing_set(purge, vg_uuid, VG_REMOVED);
-}
-
-static void unlisted_note(struct purge *purge, const char *vg_uuid)
-{
-	(void)vg_uuid;
-	purge->has_unlisted_vg = true;
 }
 
 int purge_vgs_read(struct purge *purge)
@@ -200,7 +184,6 @@ int purge_vgs_read(struct purge *purge)
 			r = vg_read(purge, vg);
 	}
 	listed_vgs_add(purge, listed);
-	unknown_vgs_each(purge, REMOVED_FILE_PREFIX, NULL, removal_note);
-	unknown_vgs_each(purge, CM_STATE_DIR "/metadata-", listed, unlisted_note);
+	removed_vgs_add(purge);
 	return r;
 }

@@ -187,11 +187,12 @@ static int vg_forget(struct work *w, struct cm_errmsg *err)
 		count++;
 		autostart_forget(w->words);
 		first_scan_remember(DOC_KEY(vg), w->words, 0, NULL);
-		vg_remove(vg, DOC_KEY(vg));
-		if (is_removed)
-			vg_end(vg, wall_ms());
-		else
+		if (!is_removed) {	/* its arrays may yet return, so its witnesses stay */
 			(void)json_object_del(doc_get(list, "vgs"), DOC_KEY(vg));
+			continue;
+		}
+		vg_remove(vg, DOC_KEY(vg));
+		vg_end(vg, wall_ms());
 	}
 	(void)snprintf(w->note, sizeof(w->note), "%u", count);
 	doc_set_number(list, "forgot_ms", cm_clock_ms());
