@@ -21,7 +21,8 @@ refused() {
 interrupted_at() {
 	echo "[$SECONDS s] until $1"
 	on 1 "mkfifo /run/said; cmirrorctl setup cluster.plan > /run/said & pid=\$!
-		sed '/$1/q' < /run/said; kill -KILL \$pid; rm /run/said; wait \$pid; [ \$? -gt 128 ]"
+		sed '/$1/q' < /run/said; kill -KILL \$pid; rm /run/said
+		wait \$pid; [ \$? -gt 128 ]"
 }
 
 setup_nodes
