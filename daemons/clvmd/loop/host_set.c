@@ -12,6 +12,8 @@
 
 #include "daemons/clvmd/loop/host.h"
 
+#define WORKER_BYTES (20U << 20)	/* that each worker locks, apart from shared pages */
+
 struct lv_set {
 	struct host *host;
 	struct ctl_conn *conn;
@@ -59,10 +61,27 @@ static int member_start(struct change *c, struct cm_errmsg *err)
 	return r;
 }
 
+/* By what the nodes have reported for the change before @c. The commit worker counts too. */
+static int memory_check(const struct change *c, struct cm_errmsg *err)
+{
+	const struct change *before = c->first;
+	uint64_t bytes = WORKER_BYTES;
+	int r;
+
+	while (before->next != c)
+		before = before->next;
+	for (; c; c = c->next)
+		bytes += WORKER_BYTES;
+	r = device_limits_check_memory(before->limits, bytes, err);
+	if (r)
+		cm_err_wrap(err, "the set has too many LVs of %s", before->asked.vg);
+	return r;
+}
+
 void set_continue(struct change *c)
 {
 	struct cm_errmsg err;
-	int r = member_start(c, &err);
+	int r = memory_check(c, &err) ?: member_start(c, &err);
 
 	if (r)
 		fail(c, r, err.text);
