@@ -24,6 +24,7 @@ for ((nr = 1; nr <= ${CM_SETS:-20}; nr++)); do
 	wait_for 90 'transactions' pg_has_reached $((count + 20))
 	committed=$(pg_ledger)
 	on $((1 + nr % 2)) lvcreate -qq -s -L 64M -n copy vg/data vg/wal
+	((nr > 1)) || on 2 cmirrorctl snapshot-sets vg | has 'complete  *data_copy wal_copy$'
 	on 1 'mount /dev/vg/data_copy /srv && mount /dev/vg/wal_copy /srv/wal &&
 		rm /srv/db/postmaster.pid /srv/db/log'
 	copy_ctl start -o -p5433 -l /srv/db/log

@@ -247,9 +247,10 @@ static void call_check(const struct verb *verb, const struct call *call, const b
 	if (verb->run == verb_replace &&
 	    (!*call->names || !call->names[1] || (call->names[2] && call->names[3])))
 		usage_error("replace takes two or three arguments", "VG PV[,PV...] [NEW[,NEW...]]");
-	if (verb->run == verb_policy &&
+	if ((verb->run == verb_policy || verb->run == verb_snapshot_sets) &&
 	    (!*call->names || call->names[1] || **call->names == '-' || strchr(*call->names, '/')))
-		usage_error("policy takes one argument", "VG");
+		usage_error(verb->run == verb_policy ? "policy takes one argument" :
+			    "snapshot-sets takes one argument", "VG");
 	if (verb->run == verb_domain)
 		domain_call_check(call);
 	if (call->as_json && call->applies)

@@ -63,7 +63,7 @@ verb_fn verb_notify_monitor, verb_notify_status, verb_notify_test, verb_report;
 verb_fn verb_resync_start;
 verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_dismiss;
 verb_fn verb_health, verb_leg_offline, verb_leg_online, verb_force_activate, verb_force_metadata;
-verb_fn verb_accept_pv, verb_accept_risk, verb_domain, verb_what_if;
+verb_fn verb_accept_pv, verb_accept_risk, verb_domain, verb_what_if, verb_snapshot_sets;
 verb_fn verb_setup, verb_setup_luns, verb_setup_fence_test, verb_setup_facts;
 verb_fn verb_replace, verb_rescue, verb_rescue_overlay, verb_rescue_stop, verb_rescue_convert;
 /* With a @pv of "", the newest visible copy is chosen, but a fork is not resolved. */

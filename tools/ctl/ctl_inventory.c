@@ -186,15 +186,22 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 	return r ? r : arrays_assign(inventory);
 }
 
+int inventory_text_read(const char *vg, char **text, struct cm_errmsg *err)
+{
+	int r = lvm_cmd_vg_text_unlocked(CM_RUN_DIR, vg, INVENTORY_TIMEOUT_S, text, err);
+
+	/* Without the lock, another node's commit can spoil a read. */
+	if (r == -EIO)
+		r = lvm_cmd_vg_text_unlocked(CM_RUN_DIR, vg, INVENTORY_TIMEOUT_S, text, err);
+	return r;
+}
+
 int inventory_add_vg(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
 {
 	struct dm_config_tree *tree;
 	char *text = NULL;
-	int r = lvm_cmd_vg_text_unlocked(CM_RUN_DIR, vg, INVENTORY_TIMEOUT_S, &text, err);
+	int r = inventory_text_read(vg, &text, err);
 
-	/* Without the lock, another node's commit can spoil a read. */
-	if (r == -EIO)
-		r = lvm_cmd_vg_text_unlocked(CM_RUN_DIR, vg, INVENTORY_TIMEOUT_S, &text, err);
 	if (r)
 		return r;
 	if (!inventory->mem)

@@ -57,6 +57,8 @@ struct inventory {
 /* These take no lock. They return 0, or errors of lvm_cmd.h; free @inventory in any case. */
 int inventory_add_vg(struct inventory *inventory, const char *vg,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* The metadata alone, for free(). */
+int inventory_text_read(const char *vg, char **text, struct cm_errmsg *err) CM_MUST_CHECK;
 /* A device that hangs ends this after @timeout_s. */
 int inventory_add_all(struct inventory *inventory, int timeout_s,
 		      struct cm_errmsg *err) CM_MUST_CHECK;

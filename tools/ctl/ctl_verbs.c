@@ -77,6 +77,11 @@ const struct verb ctl_verbs[] = {
 	 .summary = "predict what the loss of arrays or nodes does to each LV",
 	 .details = "It changes nothing. The exit status is 3 if some LV would not continue.\n",
 	 .options = {{OPT_ALL, "list every LV"}, JSON}},
+	{"snapshot-sets", .run = verb_snapshot_sets, .names = NAMES_ANY, .group = GROUP_MONITOR,
+	 .arguments = "VG", .completion = ":vg", .summary = "list the snapshot sets of a VG",
+	 .details = "Create one with: lvcreate -s -L SIZE -n NAME VG/LV VG/LV...\n"
+		    "Give its tag to lvconvert --merge to roll back, or to lvremove.\n",
+	 .options = {JSON}},
 	{"watch", .run = verb_watch, .names = NAMES_ANY, .group = GROUP_MONITOR,
 	 .arguments = "[VG/LV...]", .completion = ":mirror ...",
 	 .summary = "show the status and the map, live",
