@@ -24,7 +24,6 @@ void conf_defaults(struct conf *conf)
 {
 	*conf = (struct conf){.daemon_return_timeout_s = 60,
 			      .daemon_return_timeout_module_s = 300,
-			      .capacity_warning_percent = 90,
 			      .log_format = 2,
 			      .scrub_percent = 3,
 			      .notify = NOTIFY_CONF_DEFAULTS,
