@@ -79,8 +79,8 @@ const struct verb ctl_verbs[] = {
 	 .options = {{OPT_ALL, "list every LV"}, JSON}},
 	{"snapshot-sets", .run = verb_snapshot_sets, .names = NAMES_ANY, .group = GROUP_MONITOR,
 	 .arguments = "VG", .completion = ":vg", .summary = "list the snapshot sets of a VG",
-	 .details = "Create one with: lvcreate -s -L SIZE -n NAME VG/LV VG/LV...\n"
-		    "Give its tag to lvconvert --merge to roll back, or to lvremove.\n",
+	 .details = "lvcreate creates one if it gets several origins; see cmlvm(8).\n"
+		    "lvconvert and lvremove take its tag.\n",
 	 .options = {JSON}},
 	{"watch", .run = verb_watch, .names = NAMES_ANY, .group = GROUP_MONITOR,
 	 .arguments = "[VG/LV...]", .completion = ":mirror ...",
