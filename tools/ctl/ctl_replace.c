@@ -597,14 +597,33 @@ static bool has_used_old_pv(const struct replacement *job)
 	return false;
 }
 
+/* Snapshots and extensions have used the old PVs meanwhile, and would do so in every pass. */
+static int latecomers_move(struct replacement *job)
+{
+	struct words command = { 3, { "pvchange", "-qq", "--allocatable=n" } };
+	int r;
+
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (pv->is_old && pv->free_sect)
+			inventory_device_add(&job->inventory, pv, &command);
+	for (size_t i = 3; i < command.count; i++)	/* they outlive the inventory */
+		command.word[i] = strdupa(command.word[i]);
+	r = command.count > 3 ? vg_change(job, &command) : 0;
+	for (int pass = 1; !r && pass < PASSES_MAX && !job->failures && has_used_old_pv(job);
+	     pass++)
+		r = extents_move(job);
+	command.word[2] = "--allocatable=y";
+	if (command.count > 3 && (r || has_used_old_pv(job)))
+		(void)command_run(&command);
+	return r;
+}
+
 static int live_replace(struct replacement *job)
 {
 	int r = extents_move(job);
 
-	/* Snapshots and extensions go on meanwhile, also on the old PVs. */
-	for (int pass = 1; !r && pass < PASSES_MAX && !job->failures && has_used_old_pv(job);
-	     pass++)
-		r = extents_move(job);
+	if (!r && !job->failures && has_used_old_pv(job))
+		r = latecomers_move(job);
 	if (!r)	/* one may have failed meanwhile */
 		r = old_pvs_remove(job, true) ?: old_pvs_remove(job, false);
 	INVENTORY_EACH(pv, r ? NULL : job->inventory.pvs) {
