@@ -54,7 +54,7 @@ static const struct refusal {
 	{ DO_GROW_INACTIVE_PLAIN, S(LOG_TOO_LONG), S(IN_USE), "not be synchronized" },
 	{ DO_EXTEND_SNAPSHOT_LIVE, 0, S(SERVED), "does not serve" },
 	{ DO_EXTEND_SNAPSHOT_LIVE, S(SERVED) | S(INVALID), 0, "is invalid" },
-	{ DO_EXTEND_SNAPSHOT_LIVE, S(SERVED) | S(MERGE_SOURCE), S(INVALID), "to be merged" },
+	{ DO_EXTEND_SNAPSHOT_LIVE, S(SERVED) | S(MERGE_SOURCE), S(INVALID), "is being merged" },
 	{ DO_REDUCE_LIVE, S(SNAPSHOT), S(EXCLUSIVE_HERE), "reduce snapshot" },
 	{ DO_DROP_STORE, S(SNAPSHOT) | S(HALF_MERGED), 0, "may have begun" },
 	{ DO_RENAME_PLAIN, S(MOVING), 0, "being moved" },
