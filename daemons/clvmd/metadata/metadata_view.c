@@ -55,7 +55,7 @@ static void view_evaluate(struct metadata_view *view)
 bool metadata_view_has_torn_commit(const struct metadata_view *view)
 {
 	if (!view->has_older || view->lacks_pv || view->has_other_pvs || view->fork ||
-	    metadata_has_missing_pv(view->newest->text) || metadata_view_rolled_back(view, false))
+	    metadata_has_missing_pv(view->newest->text))
 		return false;
 	if (view->checkpoint.seqno > view->newest->seqno)	/* all PVs were restored */
 		return false;
@@ -64,7 +64,7 @@ bool metadata_view_has_torn_commit(const struct metadata_view *view)
 		if (view->copies.copy[i].text &&
 		    view->copies.copy[i].seqno + 1 < view->newest->seqno)
 			return false;
-	return true;
+	return !metadata_view_rolled_back(view, false);
 }
 
 bool metadata_view_is_rolled_back(const struct metadata_view *view,
