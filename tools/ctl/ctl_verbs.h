@@ -82,7 +82,7 @@ struct verb {
 extern const struct ctl_option ctl_options[OPT_END];
 extern const struct verb ctl_verbs[];	/* ends with a NULL name */
 
-#define VERB_EACH(each) for (const struct verb *each = ctl_verbs; (each)->name; (each)++)
+#define VERB_EACH(each) for (const struct verb *(each) = ctl_verbs; (each)->name; (each)++)
 
 /* The entry that these words select, or NULL. @second may be NULL. */
 const struct verb *verb_find(const char *first, const char *second);
