@@ -7,14 +7,14 @@ top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 # A resumed run must not count a script that ran only in part.
 unset T S CM_{ACTIVITIES,CASES,CELLS,FAULTS,FINDINGS,FORMS,MIRRORS,PARTS,PHASES,PLACES,PROGRAMS} \
 	CM_{RIG_OPTIONS,ROUNDS,ROWS,SCRIPT,SECTIONS,SOAK_S,STATES,STREAM,STRESS_S,VICTIMS} \
-	CM_{LIVE_PHASES,NODE_KILLS,REGION_SIZES,CYCLES}
+	CM_{LIVE_PHASES,NODE_KILLS,REGION_SIZES,CYCLES,CHECKS_S}
 . "$top/test/all/lib.sh"
 
 export CM_CLIENT=sample CM_KILLS=1 CM_STEPS=30 CM_DEAF_S=120 CM_SEED=${CM_SEED:-1}
-export CM_SCALE_MIRRORS=100
+export CM_SCALE_MIRRORS=100 CM_SETS=3
 echo "# to repeat one script:" \
 	"CM_KERNEL=${CM_KERNEL-} CM_CLIENT=sample CM_KILLS=$CM_KILLS CM_SEED=$CM_SEED" \
 	"CM_STEPS=$CM_STEPS CM_DEAF_S=$CM_DEAF_S CM_SCALE_MIRRORS=$CM_SCALE_MIRRORS" \
-	"test/shell/run -v NAME"
+	"CM_SETS=$CM_SETS test/shell/run -v NAME"
 all_shell "seed $CM_SEED" -a --shard "${CM_SHARD:-1/1}"
 all_finish

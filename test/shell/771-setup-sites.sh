@@ -6,6 +6,7 @@
 # long
 # subjects: arrays heartbeat manual san setup systemd
 # rig: bare --systemd --packages --san 3 --size 192M --mem 800M --module all --script-time 3000
+. "$RIG_SRC/test/shell/lib/sample.sh"
 . "$RIG_SRC/test/shell/lib/setup.sh"
 arrays=('' a b)		# by node; c is in the third location
 
@@ -139,7 +140,7 @@ heals setup
 setup_changes_nothing 1
 
 for n in 1 2 3; do keep_root $n; done
-for fault in ${CM_FAULTS-east west hang split power}; do
+for fault in ${CM_FAULTS-$(printf '%s\n' east west hang split power | sample_kills)}; do
 	echo "== [$SECONDS s] $fault"
 	"fault_$fault"
 done
