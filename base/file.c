@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "base/file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
@@ -72,6 +73,18 @@ char *file_text(const char *path)
 	}
 	(void)fclose(file);
 	return text;
+}
+
+void file_each(const char *dir, void (*fn)(void *ctx, const char *name), void *ctx)
+{
+	DIR *stream = opendir(dir);
+
+	if (!stream)
+		return;
+	for (const struct dirent *entry; (entry = readdir(stream));)
+		if (entry->d_type != DT_DIR)
+			fn(ctx, entry->d_name);
+	(void)closedir(stream);
 }
 
 struct memory_file memory_file_create(const char *text)

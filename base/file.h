@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* file.h - reads and replaces whole files. */
+/* file.h - lists, reads and replaces whole files. */
 #ifndef CM_FILE_H
 #define CM_FILE_H
 
@@ -21,6 +21,9 @@ int file_printf(const char *dir, const char *name, enum file_sync sync, const ch
 
 /* The text up to any NUL; free() it. NULL with errno if the file is unreadable or empty. */
 char *file_text(const char *path);
+
+/* Calls @fn for each entry of @dir that is no directory, if it can be read. @fn may remove it. */
+void file_each(const char *dir, void (*fn)(void *ctx, const char *name), void *ctx);
 
 /* An anonymous file, whose path is valid in this process until close(fd). */
 struct memory_file {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include <dirent.h>
 #include <errno.h>
+#include <limits.h>
 #include <linux/netlink.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,6 +9,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/monitor/observe.h"
 #include "lib/activate/activate.h"
@@ -194,16 +195,18 @@ static struct model_map *map_read(struct model *model, const char *name, bool is
 	return map;
 }
 
+static void failing_map_read(void *model, const char *name)
+{
+	char path[sizeof(NO_PATH_DIR) + NAME_MAX + 1];
+
+	(void)snprintf(path, sizeof(path), NO_PATH_DIR "/%s", name);
+	if (!map_read(model, name, true))
+		(void)unlink(path);
+}
+
 static void failing_maps_read(struct model *model)
 {
-	DIR *dir = opendir(NO_PATH_DIR);
-
-	if (!dir)
-		return;
-	for (const struct dirent *entry; (entry = readdir(dir));)
-		if (entry->d_type != DT_DIR && !map_read(model, entry->d_name, true))
-			(void)unlinkat(dirfd(dir), entry->d_name, 0);
-	(void)closedir(dir);
+	file_each(NO_PATH_DIR, failing_map_read, model);
 	(void)rmdir(NO_PATH_DIR);
 }
 

@@ -4,7 +4,6 @@
  * the leg states at its last update. An update runs in a process of its own, because liblvm2cmd
  * leaks and can hang.
  */
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -15,6 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_cmd.h"
@@ -164,14 +164,7 @@ void marks_notice_commit(const char *vg, const char *vg_uuid, const char *text)
 
 void marks_each_pending(void (*fn)(void *ctx, const char *vg), void *ctx)
 {
-	DIR *dir = opendir(PENDING_DIR);
-
-	if (!dir)
-		return;
-	for (const struct dirent *entry; (entry = readdir(dir));)
-		if (entry->d_type != DT_DIR)
-			fn(ctx, entry->d_name);
-	(void)closedir(dir);
+	file_each(PENDING_DIR, fn, ctx);
 }
 
 static int update_run(const char *vg, const char *option, int timeout_s, bool *is_clean,
