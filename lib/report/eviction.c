@@ -106,6 +106,18 @@ uint64_t eviction_wait_ms(const struct eviction_count *count)
 	return MIN((uint64_t)EVICTION_WAIT_MS << count->doublings, EVICTION_WAIT_MAX_MS);
 }
 
+/* A VG with a shorter limit does not inherit the time for which another has been cut off. */
+static void limit_follow(struct eviction_count *count, struct eviction_verdict verdict,
+			 uint64_t now_ms)
+{
+	if (verdict.limit_s < count->limit_s)
+		count->earliest_ms = MAX(count->earliest_ms,
+					 MIN(count->since_ms + count->limit_s * 1000ULL,
+					     now_ms + verdict.limit_s * 1000ULL));
+	if (!count->limit_s || verdict.limit_s < count->limit_s || !verdict.is_partial)
+		count->limit_s = verdict.limit_s;
+}
+
 enum eviction_step eviction_step(struct eviction_count *count, struct eviction_verdict verdict,
 				 uint64_t asked_ms, uint64_t now_ms)
 {
@@ -124,8 +136,9 @@ enum eviction_step eviction_step(struct eviction_count *count, struct eviction_v
 		count->since_ms = now_ms;
 	} else if (gap_ms > EVICTION_GAP_MS) {
 		count->since_ms += gap_ms;
-		count->earliest_ms = now_ms + EVICTION_GAP_MS;
+		count->earliest_ms = MAX(count->earliest_ms, now_ms + EVICTION_GAP_MS);
 	}
+	limit_follow(count, verdict, now_ms);
 	count->last_ms = now_ms;
 	if (asked_ms < count->earliest_ms || asked_ms < count->since_ms + verdict.limit_s * 1000ULL)
 		return EVICTION_WAIT;

@@ -34,6 +34,7 @@ struct eviction_verdict eviction_judge(const struct survival_cluster *cluster,
 struct eviction_count {
 	uint64_t since_ms, last_ms, earliest_ms;
 	uint32_t doublings;
+	uint32_t limit_s;	/* the least that has applied since the last complete view */
 };
 
 /* How long the next view may take. */

@@ -171,6 +171,30 @@ static void slow_views(void)
 	OK(eviction_step(&count, leaves, 49000, 49000) == EVICTION_LEAVE, "which only pauses");
 }
 
+/* The second at which it leaves if a VG with a limit of 100 s is joined by another at @from_s. */
+static uint64_t two_vgs_leave_s(uint64_t from_s, uint64_t to_s)
+{
+	struct eviction_count count = { 0 };
+	uint64_t at_s = 0;
+
+	for (; at_s < END_S; at_s++) {
+		bool has_both = at_s >= from_s && at_s < to_s;
+		struct eviction_verdict verdict = { .limit_s = has_both ? LIMIT_S : 100 };
+		uint64_t now_ms = (1000 + at_s) * 1000;
+
+		if (eviction_step(&count, verdict, now_ms, now_ms) == EVICTION_LEAVE)
+			break;
+	}
+	return at_s;
+}
+
+static void two_limits(void)
+{
+	IS_INT(two_vgs_leave_s(50, 53), 100, "a short loss of a second VG evicts no earlier");
+	IS_INT(two_vgs_leave_s(50, END_S), 50 + LIMIT_S, "a lasting one has its own limit");
+	IS_INT(two_vgs_leave_s(90, END_S), 100, "which does not delay that of the first");
+}
+
 /* The second at which it leaves if a view needs @needed_ms, and each tenth one twice that. */
 static uint64_t busy_leave_s(uint64_t needed_ms)
 {
@@ -232,6 +256,7 @@ int main(void)
 	OK(found.due > 1000 && !found.never, "%u of %u clusters still wait", found.never,
 	   found.due);
 	slow_views();
+	two_limits();
 	busy_nodes();
 	held_writes();
 	return tap_done();

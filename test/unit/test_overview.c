@@ -480,7 +480,8 @@ static void test_survival(void)
 static void test_busy_nodes(void)
 {
 	voting_cluster();
-	OK(!overview_has_slow_node(answers) && !overview_eviction(answers).is_partial, "prompt");
+	OK(!overview_has_slow_node(answers) && !overview_eviction(answers, NULL).is_partial,
+	   "prompt");
 	CM_ASSERT(!json_object_update_new(json_array_get(answers, 1),
 					  parse("{'error':'slow', 'age_ms':6200}")));
 	verdict("ok", "a recent report stands in");
@@ -496,12 +497,35 @@ static void test_busy_nodes(void)
 	set_all("peers.2", "{'member':true, 'id':2, 'name':'n2'}");
 	set(0, "vgs.V.pvs.A", "{'reach':'unreachable'}");
 	set(0, "vgs.V.pvs.B", "{'reach':'unreachable'}");
-	IS_INT(overview_eviction(answers).limit_s, 60, "a node is cut off");
+	IS_INT(overview_eviction(answers, NULL).limit_s, 60, "a node is cut off");
 	doc_set_text(json_array_get(answers, 1), "error", "slow");
-	IS_INT(overview_eviction(answers).limit_s, 0, "a recent report fences nobody");
+	IS_INT(overview_eviction(answers, NULL).limit_s, 0, "a recent report fences nobody");
 	doc_set(json_array_get(answers, 1), "error", NULL);
 	set(0, "vgs.V.pvs.B", "{'reach':'unknown'}");
-	OK(overview_eviction(answers).is_partial, "a late probe does not end the count");
+	OK(overview_eviction(answers, NULL).is_partial, "a late probe does not end the count");
+}
+
+/* The limit for node 1 if its newest probes have these @pvs, and a second VG stays cut off. */
+static uint32_t limit_after_probes(const char *pvs)
+{
+	json_auto_t *probes = PARSE("{'is_cut_off':true, 'vgs':{'vg':{'pvs':{%s}}, "
+				    "'two':{'pvs':{'C':{'reach':'hung'}, 'D':{'reach':'ok'}}}}}",
+				    pvs);
+
+	return overview_eviction(answers, probes).limit_s;
+}
+
+static void test_paths_return_during_view(void)
+{
+	voting_cluster();
+	set_all("vgs.V", "{'fence_after':60}");
+	set_all("peers.2", "{'member':true, 'id':2, 'name':'n2'}");
+	set(0, "vgs.V.pvs.A", "{'reach':'unreachable'}");
+	set(0, "vgs.V.pvs.B", "{'reach':'hung'}");
+	IS_INT(limit_after_probes("'A':{'reach':'unreachable'}, 'B':{'reach':'unknown'}"), 60,
+	       "the newest probes confirm the view");
+	IS_INT(limit_after_probes("'A':{'reach':'unreachable'}, 'B':{'reach':'ok'}"), 0,
+	       "a path that has returned since keeps the node");
 }
 
 static void test_reported_arrays(void)
@@ -632,6 +656,7 @@ int main(void)
 	test_sharing();
 	test_events();
 	test_busy_nodes();
+	test_paths_return_during_view();
 	test_reported_arrays();
 	test_survival();
 	OK(types_vary(answers) > 500, "no value of the wrong type harms a prediction");

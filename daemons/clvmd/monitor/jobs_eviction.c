@@ -26,12 +26,12 @@ static int cluster_leave(struct job_run *run)
 	return 0;
 }
 
-/* A view can take a minute, in which the paths may have returned. False without recent probes. */
-static bool probes_show(bool is_cut_off)
+/* NULL unless they are recent. */
+static json_t *probes_load(void)
 {
 	json_auto_t *probes = json_load_file(INVENTORY_PROBES, 0, NULL);
 
-	return probes_are_recent(probes) && doc_flag(probes, "is_cut_off") == is_cut_off;
+	return probes_are_recent(probes) ? json_incref(probes) : NULL;
 }
 
 int job_eviction(struct job_run *run)
@@ -43,16 +43,20 @@ int job_eviction(struct job_run *run)
 		uint64_t asked_ms = cm_clock_ms(), since_ms = count.since_ms;
 		json_auto_t *answers = NULL;
 		struct cm_errmsg ignored;
+		int r = overview_await(CLVMD_SOCKET, eviction_wait_ms(&count), &answers, &ignored);
+		/* Only now: paths may have returned while the view was awaited. */
+		json_auto_t *probes = probes_load();
+		bool is_cut_off = doc_flag(probes, "is_cut_off");
 		enum eviction_step step;
 
-		if (!overview_await(CLVMD_SOCKET, eviction_wait_ms(&count), &answers, &ignored))
-			verdict = overview_eviction(answers);
-		if (!verdict.limit_s && probes_show(false))
+		if (!r)
+			verdict = overview_eviction(answers, probes);
+		if (!verdict.limit_s && probes && !is_cut_off)
 			return 0;
 		step = eviction_step(&count, verdict, asked_ms, cm_clock_ms());
 		if (step == EVICTION_STAY)
 			return 0;
-		if (step == EVICTION_LEAVE && probes_show(true))
+		if (step == EVICTION_LEAVE && is_cut_off)
 			return cluster_leave(run);
 		if (!since_ms && count.since_ms)
 			work_say("log this node is cut off from the storage, and others are not; "

@@ -100,6 +100,16 @@ static void pv_add(struct forecast *f, const char *vg, const char *uuid)
 	}
 }
 
+void forecast_set_reached(struct forecast *f, const char *node, const char *uuid)
+{
+	size_t nr = index_of(f, "pvs", uuid);
+
+	if (nr == SIZE_MAX)
+		return;
+	f->cluster.pv[nr].reached_by |= forecast_node(f, node);
+	f->cluster.pv[nr].unreached_by &= ~forecast_node(f, node);
+}
+
 /* ---- LVs ---- */
 
 static struct survival_part *part_add(struct forecast *f, struct survival_set *set,

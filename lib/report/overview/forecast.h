@@ -27,6 +27,8 @@ void forecast_open(struct forecast *forecast, const struct merge *merge);
 void forecast_close(struct forecast *forecast);
 /* 0 if there is no node of that name. */
 uint64_t forecast_node(const struct forecast *forecast, const char *name);
+/* Overrides what @node has reported of the PV with @uuid. */
+void forecast_set_reached(struct forecast *forecast, const char *node, const char *uuid);
 /* @pvs is an array of PVs of the view, or NULL. Unless "alone", each fails with its array. */
 void forecast_run(struct forecast *forecast, const json_t *pvs, uint64_t nodes, bool is_ideal);
 struct eviction_verdict forecast_eviction(const struct forecast *forecast, const char *node);

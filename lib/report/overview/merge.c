@@ -182,7 +182,7 @@ static json_t *recent_reports_drop(const json_t *answers)
 	return fresh;
 }
 
-struct eviction_verdict overview_eviction(const json_t *answers)
+struct eviction_verdict overview_eviction(const json_t *answers, const json_t *probes)
 {
 	json_auto_t *indexes = json_object();
 	struct merge merge = merge_of(indexes);
@@ -192,6 +192,11 @@ struct eviction_verdict overview_eviction(const json_t *answers)
 	struct forecast forecast;
 
 	forecast_open(&forecast, &merge);
+	DOC_EACH_MEMBER(vg, doc_get(probes, "vgs"))
+		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
+			if (doc_is(pv, "reach", "ok"))
+				forecast_set_reached(&forecast, doc_text(view, "node"),
+						     DOC_KEY(pv));
 	verdict = forecast_eviction(&forecast, doc_text(view, "node"));
 	forecast_close(&forecast);
 	verdict.is_partial |= has_gaps(&merge);

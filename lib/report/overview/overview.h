@@ -39,7 +39,10 @@ int overview_await(const char *socket, uint64_t wait_ms, json_t **out,
 bool overview_has_slow_node(const json_t *answers);
 /* What happens without the nodes, PVs and @arrays of @losses, up to NULL. Pure. NULL with @err. */
 json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err);
-/* Whether the asking node has to leave the cluster. Pure. */
-struct eviction_verdict overview_eviction(const json_t *answers);
+/*
+ * Whether the asking node has to leave the cluster. A view can take a minute, so the PVs that the
+ * node's newer @probes reach (inventory.h; may be NULL) count as reached. Pure.
+ */
+struct eviction_verdict overview_eviction(const json_t *answers, const json_t *probes);
 
 #endif
