@@ -857,6 +857,10 @@ static bool mark_outdated(struct sim *s, uint32_t leg)
 {
 	if (!rebuild_last(s, leg) || !pause_s(s, 10))
 		return false;
+	/* This start needs the witnesses, although they rule out no leg and no PV names the LV. */
+	show_only(s, 0);
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		witness_purge(&s->node[nr], WITNESS_OF_OLD_RELEASE);
 	show_only(s, leg_bit(leg));
 	want_active(s, 1);
 	return await(s, 1, &writes, s->now_us);
