@@ -9,6 +9,7 @@
 #include "kmod/uapi/csnap_wire.h"
 #include "lib/daemon/conf.h"
 #include "lib/format/disk.h"
+#include "lib/metadata/mir.h"
 #include "lib/report/snapshots.h"
 
 #define FREE_MIN_KIB 4096U
@@ -26,25 +27,31 @@ static void count_judge(const struct gauge *gauge, uint32_t used, uint32_t limit
 			       "%u of at most %u %s", used, limit, what);
 }
 
+static void origins_judge(const struct gauge *gauge, json_t *counts, uint32_t limit)
+{
+	char what[REPORT_TEXT_BYTES + 32];
+
+	DOC_EACH_MEMBER(count, counts) {
+		(void)snprintf(what, sizeof(what), "snapshots of %s exist", DOC_KEY(count));
+		count_judge(gauge, (uint32_t)json_integer_value(count), limit, what,
+			    "remove some of them");
+	}
+}
+
 static void snapshots_judge(const struct gauge *gauge, const struct report *report)
 {
-	json_auto_t *origins = json_object();
-	char what[REPORT_TEXT_BYTES + 32];
+	json_auto_t *shared = json_object();
+	json_auto_t *exclusive = json_object();
 	uint32_t count = 0;
 
 	REPORT_EACH_SNAPSHOT(snapshot, report) {
-		if (snapshot->is_local)
-			continue;
-		doc_count(origins, snapshot->origin);
-		count++;
+		doc_count(snapshot->is_local ? exclusive : shared, snapshot->origin);
+		count += !snapshot->is_local;
 	}
 	count_judge(gauge, count, CSNAPD_STORES_MAX, "shared snapshots are active on the node",
 		    "remove snapshots, or deactivate their origins");
-	DOC_EACH_MEMBER(origin, origins) {
-		(void)snprintf(what, sizeof(what), "snapshots of %s exist", DOC_KEY(origin));
-		count_judge(gauge, (uint32_t)json_integer_value(origin), CSNAP_STORES_PER_ORIGIN,
-			    what, "remove some of them");
-	}
+	origins_judge(gauge, shared, CSNAP_STORES_PER_ORIGIN);
+	origins_judge(gauge, exclusive, MIR_SNAPSHOTS_MAX);
 }
 
 static void metadata_judge(const struct gauge *gauge, const json_t *probes)

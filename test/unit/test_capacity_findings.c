@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* Each fixed capacity raises its finding at capacity_warning percent, and not below. */
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemons/clvmd/survey/survey.h"
+#include "lib/daemon/conf.h"
+#include "lib/report/snapshots.h"
+#include "test/lib/tap.h"
+
+static struct report report;
+static struct report_snapshot snapshots[256];
+static uint32_t warning_percent = 90;
+static char found[2048];
+
+void conf_defaults(struct conf *conf)
+{
+	*conf = (struct conf){ .capacity_warning_percent = warning_percent };
+}
+
+int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err)
+{
+	(void)path;
+	(void)conf;
+	(void)err;
+	return 0;
+}
+
+json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt, ...)
+{
+	size_t len = strlen(found);
+	va_list args;
+
+	(void)advice;
+	if (id != FINDING_CAPACITY || strstr(fmt, "MiB free"))	/* that one is of this machine */
+		return doc;
+	va_start(args, fmt);
+	(void)vsnprintf(found + len, sizeof(found) - len, fmt, args);
+	va_end(args);
+	return doc;
+}
+
+static const char *findings(int metadata_percent)
+{
+	json_auto_t *probes = json_pack("{s{s{si}}}", "vgs", "vg", "metadata_percent",
+					metadata_percent);
+
+	*found = '\0';
+	survey_capacity(NULL, &report, probes);
+	return found;
+}
+
+static const char *snapshot_findings(uint32_t count, uint32_t origins, bool is_exclusive)
+{
+	for (uint32_t i = 0; i < count; i++) {
+		snapshots[i].is_local = is_exclusive;
+		(void)snprintf(snapshots[i].origin, sizeof(snapshots[i].origin), "vg/lv%u",
+			       i % origins);
+	}
+	report.snapshot = snapshots;
+	report.snapshot_count = count;
+	return findings(0);
+}
+
+int main(void)
+{
+	IS_STR(findings(89), "", "a metadata area with room");
+	IS_STR(findings(90), "the metadata area of vg is 90% full", "and without");
+
+	report.cluster_logs_max = 1024;
+	report.cluster_logs = 921;
+	IS_STR(findings(0), "", "room for mirrors");
+	report.cluster_logs = 922;
+	IS_STR(findings(0), "922 of at most 1024 mirrors are active in the cluster", "and none");
+	report.cluster_logs = 0;
+
+	IS_STR(snapshot_findings(14, 1, false), "", "room for snapshots of a shared origin");
+	IS_STR(snapshot_findings(15, 1, false), "15 of at most 16 snapshots of vg/lv0 exist",
+	       "and none");
+	IS_STR(snapshot_findings(230, 1, true), "", "an exclusive origin can have more");
+	IS_STR(snapshot_findings(231, 1, true), "231 of at most 256 snapshots of vg/lv0 exist",
+	       "but has a limit too");
+	IS_STR(snapshot_findings(231, 100, false),
+	       "231 of at most 256 shared snapshots are active on the node", "as has the node");
+	IS_STR(snapshot_findings(231, 100, true), "", "where exclusive ones do not count");
+
+	warning_percent = 0;
+	IS_STR(findings(100), "", "the setting turns them off");
+	report.has_proxy_gap = true;
+	IS_STR(findings(0), "cmirrord cannot keep the witnesses of the other nodes",
+	       "except for a witness that is lost already");
+	return tap_done();
+}
