@@ -32,7 +32,10 @@ like 'Cockpit finds the page' "$(cockpit-bridge --packages)" '^cmirror .*Cluster
 is 'no other package has a part of it' "$(dpkg -S /usr/share/cockpit/cmirror)" \
 	'cockpit-cmirror: /usr/share/cockpit/cmirror'
 
+state=/var/lib/cmirror
+mkdir -p $state/scrub && touch $state/{witness-1,notified,pv-1,scrub/LVM-1,forked-vg-1}
 ok 'all are purged' dpkg -P cockpit-cmirror cmirror-dbus cmirror
 is 'nothing is left' \
 	"$(find /etc /usr/{lib,sbin,share} /var/lib/systemd | grep -iE '\bcmirror')" ''
+is 'except metadata that was saved for the administrator' "$(ls $state)" forked-vg-1
 tap_done
