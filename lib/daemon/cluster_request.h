@@ -5,6 +5,10 @@
 
 #include "lib/daemon/ctl.h"
 
+/* How long clvmd waits for the replies to "checkpoint-seen". */
+#define CHECKPOINT_TELL_S	3	/* ordinary work waits for it, and needs no answer */
+#define CHECKPOINT_ASK_S	20	/* with 0:0; a busy node may be the only one that knows */
+
 /*
  * Sends one of the texts of daemons/clvmd/loop/host_request.h. @line, unless it is NULL, gets the
  * keys node, nodeid, code and text of each node, in this order. Returns as ctl_client_call().

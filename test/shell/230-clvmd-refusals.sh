@@ -14,11 +14,7 @@ refused() { # refused TEXT: activation on all nodes ends so, and leaves no devic
 }
 
 uuid_refused() { # uuid_refused LV DM_UUID TEXT: a request to clvmd that names both
-	on 1 python3 -c 'import socket, sys
-s = socket.socket(socket.AF_UNIX)
-s.connect("/run/cmirror/clvmd.sock")
-s.sendall(sys.argv[1].encode() + b"\n")
-print(s.makefile().readline())' "activate vg=vg lv=$1 dm_uuid=$2" | has "$3"
+	clvmd_ask 1 "activate vg=vg lv=$1 dm_uuid=$2" | has "$3"
 	check_inactive vg/data "1 2 3"
 }
 

@@ -117,13 +117,20 @@ snapshot_take a
 word_put 1 both 0 for-b
 spare=e snapshot_take b
 word_put 1 both 0 new
+before=$(on 1 "cat $checkpoint")
+vg_lock_hold 2 8
+clvmd_ask 1 'deactivate vg=vg lv=both scope=local'	# lvchange would wait for the lock itself
+[ "$(on 1 "cat $checkpoint")" != "$before" ] || die "a slow command has canceled the checkpoint"
+bg_wait vg-lock
 on 1 'lvchange -an vg/both && lvchange -qq --addtag stopped vg/both'
 on_all vgchange -qq --lock-stop vg
 [ "$(on 1 "cat $checkpoint")" = "$(on 2 "cat $checkpoint")" ] || die "node 2 lacks the checkpoint"
 on 2 "rm $checkpoint"	# as if it had been down
 snapshot_restore a
 spare=e snapshot_restore b
+checkpoint_delay 1 8
 on 2 'vgchange -qq --lock-start vg && lvchange -aly vg/both'
+bg_wait lease
 on 1 'vgchange -qq --lock-start vg && vgchange -qq -asy vg'
 word_check both 0 for-a
 on 1 lvremove -qq -y vg/both

@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "daemons/clvmd/loop/host.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/lg.h"
 
 #define TIMEOUT_MS 45000U
-#define CHECKPOINT_TIMEOUT_MS 3000U	/* ordinary work waits for it, and needs no answer */
 
 static void text_set(struct cvw_msg *msg, int code, const char *text)
 {
@@ -112,6 +112,13 @@ uint64_t request_id_next(struct host *h)
 	return (uint64_t)clu_nodeid(h->clu) << 32 | (uint32_t)h->requests.last_number;
 }
 
+static uint64_t timeout_ms(const char *text)
+{
+	if (!text || strncmp(text, "checkpoint-", 11) != 0)
+		return TIMEOUT_MS;
+	return (strstr(text, " 0:0") ? CHECKPOINT_ASK_S : CHECKPOINT_TELL_S) * 1000ULL;
+}
+
 void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 {
 	struct request *request = h->requests.made;
@@ -129,8 +136,7 @@ void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 	}
 	request->conn = conn;
 	request->id = request_id_next(h);
-	request->deadline_ms = now_ms + (text && !strncmp(text, "checkpoint-", 11) ?
-					 CHECKPOINT_TIMEOUT_MS : TIMEOUT_MS);
+	request->deadline_ms = now_ms + timeout_ms(text);
 	request->pending_count = h->view.member_count;
 	memcpy(request->pending, h->view.member, h->view.member_count * sizeof(*h->view.member));
 	ctl_ok(conn);

@@ -14,7 +14,7 @@
 #include "lib/daemon/paths.h"
 
 #define FORMAT		"%" PRIu64 ":%" PRIu64
-#define TIMEOUT_S	5	/* clvmd gives up on a silent node before that */
+#define MARGIN_S	2	/* clvmd gives up on a silent node first */
 #define BUSY_TRIES	30
 #define BUSY_MS		100
 
@@ -72,10 +72,11 @@ static void on_reply(void *ctx, const char *key, const char *value)
 /* A node that does not answer gives no evidence, like one that is down. */
 static void request_send(const char *vg_uuid, struct checkpoint told, struct metadata_view *learner)
 {
+	int timeout_s = (told.seqno ? CHECKPOINT_TELL_S : CHECKPOINT_ASK_S) + MARGIN_S;
 	struct cm_errmsg ignored;
 
 	for (int tries = 0; tries < BUSY_TRIES; tries++, (void)poll(NULL, 0, BUSY_MS))
-		if (cluster_request(TIMEOUT_S, on_reply, learner, &ignored,
+		if (cluster_request(timeout_s, on_reply, learner, &ignored,
 				    "checkpoint-seen %s " FORMAT, vg_uuid, told.seqno,
 				    told.time_s) != -EAGAIN)
 			return;

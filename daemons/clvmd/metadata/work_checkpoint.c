@@ -14,7 +14,7 @@
 #include "lib/metadata/transaction.h"
 #include "lib/metadata/vgtext_write.h"
 
-#define LOCK_WAIT_S 5U
+#define LOCK_WAIT_S 20U
 /* After its last checkpoint. Small, because commit_check_supersede() closes a gap one by one. */
 #define UNDONE_COMMITS 32U
 

@@ -21,7 +21,7 @@
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/rollback.h"
 
-#define CHECKPOINT_S	10
+#define CHECKPOINT_S	25	/* for the VG lock, and the commits */
 #define MARKS_S		40
 
 struct spread {

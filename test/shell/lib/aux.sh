@@ -103,6 +103,15 @@ mirror() {
 	on "$(first_node)" lvcreate -y "$m" -L "$size" -n "$name" "$@" vg
 }
 
+# clvmd_ask NODE REQUEST: prints the first line of the reply.
+clvmd_ask() {
+	on "$1" python3 -c 'import socket, sys
+s = socket.socket(socket.AF_UNIX)
+s.connect("/run/cmirror/clvmd.sock")
+s.sendall(sys.argv[1].encode() + b"\n")
+print(s.makefile().readline())' "$2"
+}
+
 # wait_sync VG/LV [SECS] [NODE]
 wait_sync() {
 	local lv=$1 secs=${2:-120} node=${3:-$(first_node)}

@@ -33,3 +33,24 @@ has_no_dirty_bit() {
 	on "$1" cmirrorctl dump | awk -F= '$1 == "marks" { n++; sum += $2 } END { exit !n || sum }'
 }
 dirty_bits_wait() { wait_for 60 "cleared dirty bits on node $1" has_no_dirty_bit "$1"; }
+
+# vg_lock_hold NODE SECONDS: as a command on a busy node. It runs in the background, as vg-lock.
+vg_lock_hold() {
+	on "$1" lvm.plain lvcreate -qq -y -Zn -L4M -n slow vg
+	bg "$1" vg-lock "{ until [ -e /tmp/asked ]; do sleep 0.2; done; rm /tmp/asked; sleep $2
+		echo y; } | lvm.plain lvremove vg/slow"
+	wait_for 20 'the question' grep -q 'Do you really' "$RIG_DIR/log/bg-vg-lock"
+	on "$1" touch /tmp/asked
+}
+
+# checkpoint_delay NODE SECONDS: the next read of its checkpoint takes so long; likewise, as lease.
+checkpoint_delay() {
+	bg "$1" lease "python3 -uc 'import fcntl, signal, sys, time
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGIO])
+file = open(sys.argv[1])
+fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+print(\"held\")
+signal.sigwait([signal.SIGIO])
+time.sleep($2)' /var/lib/cmirror/checkpoint-*"
+	wait_for 20 'the lease' grep -qx held "$RIG_DIR/log/bg-lease"
+}
