@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/daemon/autostart.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
@@ -14,6 +13,7 @@
 #include "lib/daemon/paths.h"
 
 #define AUTOSTART_DIR	CM_RUN_DIR "/autostart"
+#define EXCLUDE_FORMAT	"exclude %s\n"
 #define ATTEMPT_WAIT_MS	30000U
 
 struct path {
@@ -35,28 +35,28 @@ bool autostart_is_pending(const char *vg)
 
 void autostart_each(void (*fn)(void *ctx, const char *vg), void *ctx)
 {
-	DIR *dir = opendir(AUTOSTART_DIR);
+	file_each(AUTOSTART_DIR, fn, ctx);
+}
 
-	if (!dir)
-		return;
-	for (const struct dirent *entry; (entry = readdir(dir));)
-		if (entry->d_type != DT_DIR)
-			fn(ctx, entry->d_name);
-	(void)closedir(dir);
+bool autostart_excludes(const char *vg, const char *dm_uuid)
+{
+	char line[128], *text = file_text(path_of(vg).text);
+	bool is_found;
+
+	(void)snprintf(line, sizeof(line), EXCLUDE_FORMAT, dm_uuid);
+	is_found = text && strstr(text, line);
+	free(text);
+	return is_found;
 }
 
 void autostart_exclude(const char *vg, const char *dm_uuid)
 {
 	int fd = open(path_of(vg).text, O_WRONLY | O_APPEND | O_CLOEXEC);
-	char line[128], *text;
 
 	if (fd < 0)
 		return;
-	text = file_text(path_of(vg).text);
-	(void)snprintf(line, sizeof(line), "exclude %s\n", dm_uuid);
-	if (text && !strstr(text, line))
-		(void)!write(fd, line, strlen(line));
-	free(text);
+	if (!autostart_excludes(vg, dm_uuid))
+		(void)dprintf(fd, EXCLUDE_FORMAT, dm_uuid);
 	(void)close(fd);
 }
 

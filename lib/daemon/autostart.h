@@ -10,11 +10,15 @@
 
 #include <stdbool.h>
 
+/* The script sets this for its commands, whose activations then yield to autostart_exclude(). */
+#define AUTOSTART_VARIABLE "CMIRROR_AUTOSTART"
+
 bool autostart_is_pending(const char *vg);
 void autostart_each(void (*fn)(void *ctx, const char *vg), void *ctx);
 
 /* The LV has been activated or deactivated, so the boot must leave it alone from now on. */
 void autostart_exclude(const char *vg, const char *dm_uuid);
+bool autostart_excludes(const char *vg, const char *dm_uuid);
 /* No further mirror of @vg is activated. Waits up to 30 s for an attempt that has begun. */
 void autostart_cancel_mirrors(const char *vg);
 /* Nor is its lockspace started. */

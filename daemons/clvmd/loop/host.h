@@ -124,7 +124,7 @@ struct op {
 	bool is_quiet;			/* a failure was told before: not again */
 	uint64_t deadline_ms;
 	const char *access, *own;	/* as in struct op_ask */
-	bool is_sole;			/* likewise */
+	bool is_sole, is_autostart;	/* likewise */
 	char force[HOST_PV_BYTES];
 	struct child resolve;
 	struct change *change;		/* of a change: ours, freed at its end */
@@ -328,6 +328,7 @@ struct op_ask {
 	struct op_hooks hooks;
 	bool is_quiet;			/* no line in the journal when it fails */
 	bool is_sole;			/* an activation, unless another node runs the LV */
+	bool is_autostart;		/* an activation, unless autostart.h excludes the LV */
 	struct change *change;		/* CHANGE: allocated; taken over when it is started */
 };
 /* Start; the answer goes to the connection. 0, -EBUSY (too many), or negative errno with @err,

@@ -309,6 +309,7 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 	int r = ask_fill(req, &ask, &err);
 
 	ask.is_quiet = ask.is_sole = is_set(req, "sole");
+	ask.is_autostart = is_set(req, "autostart");
 	if (!r && verb == CVW_CHANGE) {
 		ask.flags = CVW_F_ALL | (is_set(req, "firstlost") ? CVW_F_FIRST_LOST : 0);
 		ask.change = change_read(h, req, &err);

@@ -83,6 +83,7 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 	op->access = ask->access;
 	op->own = ask->own;
 	op->is_sole = ask->is_sole;
+	op->is_autostart = ask->is_autostart;
 	(void)snprintf(op->force, sizeof(op->force), "%s", ask->force ? ask->force : "");
 	op->is_quiet = ask->is_quiet;
 	op->change = ask->change;

@@ -7,6 +7,7 @@
 
 #include "daemons/clvmd/loop/host.h"
 #include "daemons/clvmd/loop/host_notice.h"
+#include "lib/daemon/autostart.h"
 #include "lib/daemon/lg.h"
 
 static void on_line(void *ctx, char *line);
@@ -54,6 +55,13 @@ static int check_node(struct host *h, const struct cvw_msg *msg, struct cm_errms
 	if (own && own->is_sole && m && m->node_count) {
 		cm_err_set(err, "another node runs %s/%s", msg->vg, msg->lv);
 		return -EALREADY;
+	}
+	/* Likewise: the script may have chosen it minutes ago. */
+	if (own && own->is_autostart && !(m && m->is_mine) &&
+	    autostart_excludes(msg->vg, msg->dm_uuid)) {
+		cm_err_set(err, "%s/%s has been deactivated meanwhile, and stays inactive", msg->vg,
+			   msg->lv);
+		return -ECANCELED;
 	}
 	if (!host_is_quorate(h)) {
 		cm_err_set(err, "no quorum: start more nodes of the cluster");

@@ -54,7 +54,7 @@ static bool is_request(const char *verb)
 		"confirm-off", "heal-yield", "leg-change", "metadata-seen", "redundancy",
 		"scrub-digest", "scrub-load", "scrub-record", "snapshot-invalidate", "vg-forget",
 		"pv-identity", "visible-pvs", "witness", "lv-witness", "checkpoint-seen",
-		"copy-query", "late-writes", "lv-use", "lv-open",
+		"copy-query", "late-writes", "lv-use", "lv-open", "vg-starting",
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(known); i++)

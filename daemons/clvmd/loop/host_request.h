@@ -19,6 +19,7 @@
  *	scrub-load		pace.c
  *	snapshot-invalidate VG/DM_UUID	work_snapshot_mark.c
  *	vg-forget VG removed|missing	shared_vgs.c
+ *	vg-starting VG		shared_vgs.c
  *	visible-pvs VG [VG_UUID]	metadata_peers.c
  *	witness LOG_UUID	work_witness.c
  */

@@ -217,6 +217,16 @@ static int known_vgs_say(struct work *w, struct cm_errmsg *err)
 
 const struct work_ops work_known_vgs_ops = { .verb = "known-vgs", .prepare = known_vgs_say };
 
+static int vg_starting(struct work *w, struct cm_errmsg *err)
+{
+	if (!w->words || !autostart_is_pending(w->words))
+		return 0;
+	cm_err_set(err, "the start of %s is incomplete", w->words);
+	return -EINPROGRESS;
+}
+
+const struct work_ops work_vg_starting_ops = { .verb = "vg-starting", .prepare = vg_starting };
+
 json_t *shared_vgs_listed(void)
 {
 	json_auto_t *list = json_load_file(LIST_PATH, 0, NULL);

@@ -149,8 +149,6 @@ static int down_prepare(struct work *w, struct cm_errmsg *err)
 		       (!record_read(w->dm_uuid, &down.record) && *down.record.origin);
 	if (down.is_kept)
 		return r;
-	if (!w->own || (*w->own && !ends_temporary(w)))	/* neither a rollback nor healing */
-		autostart_exclude(w->vg, w->dm_uuid);
 	/* Before the lock file, without which no table can be reloaded for a failed leg. */
 	if (!r && !w->is_alone && !record_read(w->dm_uuid, &down.record) &&
 	    down.record.phase == RECORD_ACTIVE)
@@ -225,6 +223,8 @@ static int down_go(struct work *w, struct cm_errmsg *err)
 	bool needs_checkpoint;
 	int r = 0;
 
+	if (!w->own || (*w->own && !ends_temporary(w)))	/* neither a rollback nor healing */
+		autostart_exclude(w->vg, w->dm_uuid);
 	if (down.is_kept)
 		return 0;
 	if (down.is_former_mirror && former_mirror_deactivate(w, err))

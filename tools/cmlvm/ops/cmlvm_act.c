@@ -175,7 +175,7 @@ static int deactivate(const struct vg_lv *lv, enum clvmd_scope scope, const stru
 	}
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "-an", lv, opts);
-	if (activity_is_off(lv))
+	if (activity_is_off(lv, scope))
 		return STOCK_OK;
 	return exit_code(clvmd_deactivate(lv->vg, lv->lv, scope));
 }

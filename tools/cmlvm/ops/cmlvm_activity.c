@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/ops/cmlvm_activity.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +10,7 @@
 
 #include "base/capacity.h"
 #include "lib/daemon/autostart.h"
-#include "lib/daemon/ctl.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
 
@@ -176,7 +177,32 @@ static bool has_leftover_devices(const struct vg_lv *lv)
 	return false;
 }
 
-bool activity_is_off(const struct vg_lv *lv)
+/* A release that does not know the request starts nothing late. */
+static void starting_line(void *is_starting, const char *key, const char *value)
+{
+	long code = strcmp(key, "code") ? 0 : strtol(value, NULL, 10);
+
+	*(bool *)is_starting |= code && code != -EOPNOTSUPP && code != CM_E_CLU_VERSION;
+}
+
+/* A node whose storage is late has yet to activate the mirrors, unless an operation stops it. */
+static bool is_starting_anywhere(const char *vg)
+{
+	static char asked_vg[VG_NAME_MAX];
+	static bool is_starting;
+	struct cm_errmsg ignored;
+
+	if (strcmp(vg, asked_vg) != 0) {
+		(void)snprintf(asked_vg, sizeof(asked_vg), "%s", vg);
+		is_starting = false;
+		if (cluster_request(TIMEOUT_S, starting_line, &is_starting, &ignored,
+				    "vg-starting %s", vg))
+			is_starting = true;
+	}
+	return is_starting;
+}
+
+bool activity_is_off(const struct vg_lv *lv, enum clvmd_scope scope)
 {
 	const struct known_mirror *m;
 
@@ -184,5 +210,6 @@ bool activity_is_off(const struct vg_lv *lv)
 	    autostart_is_pending(lv->vg) || !cluster_read())
 		return false;
 	m = mirror_find(lv->dm_uuid, false);
-	return cluster.is_settled && (!m || !m->clvmd_count) && !has_leftover_devices(lv);
+	return cluster.is_settled && (!m || !m->clvmd_count) && !has_leftover_devices(lv) &&
+	       (scope != CLVMD_ALL || !is_starting_anywhere(lv->vg));
 }

@@ -14,6 +14,6 @@
 
 /* The answers date from the first call: do not ask about an LV that this command has changed. */
 bool activity_is_on(const struct vg_lv *lv, enum clvmd_scope scope);
-bool activity_is_off(const struct vg_lv *lv);
+bool activity_is_off(const struct vg_lv *lv, enum clvmd_scope scope);
 
 #endif

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/daemon/autostart.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
@@ -283,11 +284,11 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 		[CLVMD_READ_ONLY] = " access=ro",
 	};
 	const char *dm_uuid = lv->is_mirror ? lv->dm_uuid : "";
-	char args[192];
+	char args[224];
 
-	snprintf(args, sizeof(args), "%s%s%s%s%s%s", more[scope], access_arg[access],
+	snprintf(args, sizeof(args), "%s%s%s%s%s%s%s", more[scope], access_arg[access],
 		 *dm_uuid ? " dm_uuid=" : "", dm_uuid, mode ? " activation_mode=" : "",
-		 mode ? mode : "");
+		 mode ? mode : "", getenv(AUTOSTART_VARIABLE) ? " autostart=1" : "");
 	return request_run("activate", lv->vg, lv->lv, args, lv);
 }
 
