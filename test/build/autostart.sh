@@ -17,7 +17,9 @@ places() {
 fake() { printf '#!/bin/sh\n%s\n' "$2" > "bin/$1"; }
 places "$units/autostart.in" > bin/autostart
 fake clvmd 'printf "vg %s\n" late later stopped'
+# shellcheck disable=SC2016 # for the fake to expand
 fake systemctl 'case $2 in is-failed) [ -e failed ] ;; start) : > queued ;; esac'
+# shellcheck disable=SC2016 # likewise
 fake vgchange '[ ! -e broken ] || exit 5
 	for vg in ${4-$(ls visible)}; do [ -e "visible/$vg" ] && mkdir -p "dlm/lvm_$vg"; done'
 chmod +x bin/*
