@@ -77,10 +77,10 @@ fails runs 2 taken
 for n in 1 2; do
 	for lv in stopped unused manual; do fails runs $n $lv; done
 done
-on 1 lvchange -qq -an vg/taken
+on 1 'lvchange -qq -an vg/taken && vgchange -qq --lock-start two'
 on_all 'sed -i "/activation_mode = .complete/d" /etc/lvm/lvmlocal.conf'
 wait_for 60 'a healthy cluster' on 1 cmirrorctl health --cluster
 nobody_fenced
 on 2 "umount /srv/data && rm $drop_in && systemctl daemon-reload"
-on 1 'vgchange -qq --lock-start two && vgremove -qq two'
+on 1 vgremove -qq two
 arrays_remove
