@@ -192,7 +192,7 @@ static bool record_read(struct loaded *loaded, int64_t started_ns)
 		return true;
 	*loaded = (struct loaded){ .started_ns = started_ns };
 	loaded->is_unverified = !stat(DLM_CONF_FILE, &conf) &&
-				nanoseconds(conf.st_ctim) > started_ns;
+				pidfile_predates(DLM_CONTROLD_PIDFILE, conf.st_ctime);
 	return false;
 }
 
