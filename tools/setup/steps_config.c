@@ -49,6 +49,8 @@ static const char *cmirror_conf_of(const struct layout *layout, const struct lay
 		text = setting_put(text, text_printf("no_path_timeout = %u",
 						     layout->timeouts.no_path_s));
 	text = setting_put(text, "proxy_witness = 1");
+	if (!setting_get(text, "capacity_warning"))
+		text = setting_put(text, "capacity_warning = 90");
 	if (site)
 		text = setting_put(text, text_printf("preferred_pv_tag = \"%s\"", site));
 	return text;

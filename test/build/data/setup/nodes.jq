@@ -46,7 +46,8 @@ def member($count): configured($count) | running($count) | with_vg |
 	.lockspaces = set(["lvm_vg"]) | .mounts["/srv/data"] = "gfs2" |
 	.files["/etc/fstab"] += "/dev/vg/data /srv/data gfs2 noatime 0 0\n" |
 	.files["/etc/cmirror/cmirror.conf"] =
-		"repair_delay = 120\nno_path_timeout = 20\nproxy_witness = 1\n";
+		"repair_delay = 120\nno_path_timeout = 20\nproxy_witness = 1\n" +
+		"capacity_warning = 80\n";
 
 # The same for sites.plan, with other node numbers and another dead time.
 def with_regions: with_vg | .luns[2:][] += { content: "region", detail: "1/3" } |
