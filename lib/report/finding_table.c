@@ -15,6 +15,9 @@
 
 #define ROW(id, kind, severity, class, advice) \
 	[FINDING_##id] = { kind, SEVERITY_##severity, CLASS_##class, advice }
+/* The check that raises it has the advice. */
+#define DOCTOR(id, kind, severity, class) \
+	[FINDING_##id] = { kind, SEVERITY_##severity, CLASS_##class, "" }
 
 static const struct {
 	const char *kind;
@@ -192,6 +195,68 @@ static const struct {
 	    "fast_io_fail_tmo; see cmirrorctl doctor"),
 	ROW(NOT_REDUNDANT, "not-redundant", WARNING, RISK,
 	    "{name}"),
+
+	DOCTOR(NOT_EXAMINED, "not-examined", UNKNOWN, FAULT),
+	DOCTOR(DAEMON_HUNG, "daemon-silent", CRITICAL, FAULT),
+	DOCTOR(NO_CLUSTER, "no-cluster", WARNING, FAULT),
+	DOCTOR(COROSYNC_CONF, "corosync-conf", CRITICAL, FAULT),
+	DOCTOR(LOOPBACK_ADDRESS, "loopback-address", WARNING, FAULT),
+	DOCTOR(TOO_MANY_NODES, "too-many-nodes", WARNING, RISK),
+	DOCTOR(TOKEN_SHORT, "token-short", WARNING, RISK),
+	DOCTOR(NO_AUTHENTICATION, "no-authentication", WARNING, RISK),
+	DOCTOR(FENCING_OFF, "fencing-off", CRITICAL, FAULT),
+	DOCTOR(FENCING_WAIVED, "fencing-off", CRITICAL, RISK),
+	DOCTOR(LOCKS_STOPPED, "locks-blocked", CRITICAL, FAULT),
+	DOCTOR(QUORUM_IGNORED, "quorum-ignored", WARNING, RISK),
+	DOCTOR(DLM_CONFLICT, "dlm-conflict", CRITICAL, FAULT),
+	DOCTOR(HEARTBEAT_CONF, "heartbeat-conf", CRITICAL, FAULT),
+	DOCTOR(HEARTBEAT_THRESHOLD, "heartbeat-threshold", WARNING, RISK),
+	DOCTOR(REGIONS_SHARE_ARRAY, "regions-share-array", WARNING, RISK),
+	DOCTOR(NO_WATCHDOG, "no-watchdog", CRITICAL, RISK),
+	DOCTOR(SOFTDOG, "softdog", WARNING, RISK),
+	DOCTOR(LVM_UNTESTED, "lvm-untested", WARNING, RISK),
+	DOCTOR(LVM_CONF, "lvm-conf", CRITICAL, FAULT),
+	DOCTOR(LVM_SETTING, "lvm-setting", WARNING, RISK),
+	DOCTOR(LOCKS_LOST, "locks-lost", CRITICAL, FAULT),
+	DOCTOR(VG_UNLOCKED, "vg-stopped", CRITICAL, FAULT),
+	DOCTOR(VG_FOREIGN, "vg-foreign", CRITICAL, FAULT),
+	DOCTOR(SANLOCK, "sanlock", WARNING, RISK),
+	DOCTOR(PV_MISSING, "pv-missing", CRITICAL, FAULT),
+	DOCTOR(PV_HUNG, "pv-hung", CRITICAL, FAULT),
+	DOCTOR(LV_INCOMPLETE, "lv-incomplete", WARNING, FAULT),
+	DOCTOR(CONF_UNUSABLE, "conf-invalid", CRITICAL, FAULT),
+	DOCTOR(RISKY_SETTING, "risky-setting", WARNING, RISK),
+	DOCTOR(MACHINE_ID_MISSING, "machine-id-missing", CRITICAL, FAULT),
+	DOCTOR(MACHINE_ID_VOLATILE, "machine-id-volatile", WARNING, RISK),
+	DOCTOR(MACHINE_ID_SHARED, "machine-id-shared", WARNING, FAULT),
+	DOCTOR(DAEMON_LOCAL, "daemon-local", CRITICAL, FAULT),
+	DOCTOR(ACTIVATION_BLOCKED, "activation-blocked", CRITICAL, FAULT),
+	DOCTOR(HOLDER_DOWN, "holder-down", WARNING, FAULT),
+	DOCTOR(NO_DAEMONS, "no-daemons", WARNING, RISK),
+	DOCTOR(RELEASES_DIFFER, "releases-differ", WARNING, ROUTINE),
+	DOCTOR(MODULE_REQUIRED, "module-missing", CRITICAL, FAULT),
+	DOCTOR(CMIRRORD_UNLOCKED, "cmirrord-unlocked", CRITICAL, FAULT),
+	DOCTOR(COROSYNC_UNLOCKED, "corosync-unlocked", WARNING, RISK),
+	DOCTOR(OOM_UNPROTECTED, "oom-unprotected", WARNING, RISK),
+	DOCTOR(MEMORY_LOW, "memory-low", WARNING, FAULT),
+	DOCTOR(RUN_FULL, "run-full", CRITICAL, FAULT),
+	DOCTOR(RUN_LOW, "run-low", WARNING, FAULT),
+	DOCTOR(PLAIN_COMMANDS, "plain-commands", WARNING, RISK),
+	DOCTOR(UNIT_BYPASSED, "unit-bypassed", WARNING, RISK),
+	DOCTOR(UNIT_FAILED, "unit-failed", WARNING, FAULT),
+	DOCTOR(MIRROR_FAILED, "mirror-failed", CRITICAL, FAULT),
+	DOCTOR(MIRROR_WAITING, "mirror-waiting", WARNING, FAULT),
+	DOCTOR(RECOVERY_WAITING, "recovery-waiting", WARNING, FAULT),
+	DOCTOR(RECOVERY_BLOCKED, "recovery-blocked", CRITICAL, FAULT),
+	DOCTOR(SUSPENDED, "suspended", WARNING, ROUTINE),
+	DOCTOR(ACTIVE_ELSEWHERE, "active-elsewhere", WARNING, RISK),
+	DOCTOR(SYSTEM_ON_MIRROR, "system-on-mirror", CRITICAL, RISK),
+	DOCTOR(LOCAL_FILE_SYSTEM, "local-file-system", WARNING, RISK),
+	DOCTOR(NO_NETDEV, "no-netdev", WARNING, RISK),
+	DOCTOR(NO_FENCE_AFTER, "no-fence-after", WARNING, RISK),
+	DOCTOR(OLD_LOG_FORMAT, "old-log-format", WARNING, RISK),
+	DOCTOR(MULTIPATH_QUEUES, "multipath-queues", WARNING, RISK),
+	DOCTOR(NVME_QUEUES, "nvme-queues", WARNING, RISK),
 };
 
 const char *severity_word(enum severity severity)

@@ -29,4 +29,8 @@ is 'all rows of the table are read' "$(wc -l <<< "$rows")" \
 	"$(grep -v '^#define' lib/report/finding_table.c | grep -c '\<ROW(')"
 is 'a test raises each, acts on its advice and sees it end' "$(grep -vxF "$tested" <<< "$rows")" ''
 is 'each scenario has a row' "$(grep -vxF "$rows" <<< "$tested")" ''
+is "cmirrorctl(8) has each kind of the doctor" \
+	"$(sed -nE 's/^\tDOCTOR\(\w+, "([^"]+)".*/\1/p' lib/report/finding_table.c |
+		grep -vxFf <(sed 's/\\f[BIPR]//g; s/\\-/-/g' man/cmirrorctl.8 |
+			tr -cs 'a-z0-9-' '\n'))" ''
 tap_done

@@ -15,6 +15,7 @@
 static char text[SOURCE_COUNT][8192];
 static int status[SOURCE_COUNT];
 static char printed[1 << 16];
+static bool was_raised[FINDING_END];
 
 static void well(void)
 {
@@ -52,6 +53,8 @@ static void judged(struct findings *findings)
 		CM_ASSERT(!facts_take(&facts, i, status[i], text[i]));
 	*findings = (struct findings){ .count = 0 };
 	CM_ASSERT(!doctor_judge(&facts, findings));
+	for (size_t i = 0; i < findings->count; i++)
+		was_raised[findings->at[i].id] = true;
 	facts_free(&facts);
 	well();
 }
@@ -244,6 +247,10 @@ static void test_heartbeat(void)
 		{ "duplicate=0", "duplicate=1", "!fencing", "using this node's number" },
 		{ "=31", "=7", "!fencing", "but 7 in the running cluster" },
 		{ "=20666", "=3000", "?fencing", "the side with quorum may be reset" },
+		{ "state=member", "watchdog_identity=Software Watchdog\nstate=member", "?fencing",
+		  "softdog cannot reset" },
+		{ "\nconf_", "\nnode=n2\nhas_watchdog=0\n\nconf_", "!fencing",
+		  "n2 has no watchdog" },
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
@@ -251,6 +258,9 @@ static void test_heartbeat(void)
 		EDIT(HEARTBEAT, cases[i][0], cases[i][1]);
 		finds(cases[i][2], cases[i][3]);
 	}
+	uses_heartbeat();
+	EDIT(PROCESSES, "", "process=dlm_controld\n\n");
+	finds("!dlm", "conflicts with cmirror-dlmd");
 }
 
 static void test_lvm_conf(void)
@@ -641,7 +651,8 @@ static void test_legs(void)
 	EDIT(LEGS, "degraded=", "degraded=LVM-a1");
 	finds("?mirrors", "vg/data: a leg is rebuilding");
 	EDIT(LEGS, "degraded=",
-	     "degraded=LVM-a1\n\nadvice=vg/data\nis_critical=1\ntext=it failed\nremedy=fix it");
+	     "degraded=LVM-a1\n\nadvised=vg/data\nkind=leg-failed\nseverity=critical\n"
+	     "text=it failed\nadvice=fix it");
 	EDIT(CMIRRORD, "leg_failed=0", "leg_failed=1");
 	EDIT(CMIRRORD, "why=", "wait_cause=leg-failed");
 	finds("!mirrors", "vg/data: it failed -> fix it");
@@ -649,11 +660,11 @@ static void test_legs(void)
 
 static void test_snapshots(void)
 {
-	ANSWERS(SNAPSHOTS, 0, "snapshot=vg/s\nis_critical=0\ntext=\nremedy=\n");
+	ANSWERS(SNAPSHOTS, 0, "snapshot=vg/s\nseverity=ok\ntext=\nadvice=\n");
 	finds("", "1 active here, valid");
-	ANSWERS(SNAPSHOTS, 0, "snapshot=vg/s\nis_critical=0\ntext=filling\nremedy=extend\n");
+	ANSWERS(SNAPSHOTS, 0, "snapshot=vg/s\nseverity=warning\ntext=filling\nadvice=extend\n");
 	finds("?snapshots", "vg/s: filling -> extend");
-	ANSWERS(SNAPSHOTS, 0, "snapshot=vg/s\nis_critical=1\ntext=invalid\nremedy=remove\n");
+	ANSWERS(SNAPSHOTS, 0, "snapshot=vg/s\nseverity=critical\ntext=invalid\nadvice=remove\n");
 	finds("!snapshots", "vg/s: invalid -> remove");
 }
 
@@ -681,6 +692,72 @@ static void test_queueing(void)
 	finds("", "lacks a time limit");
 }
 
+static void prints(unsigned int columns, const char *words, const char *name)
+{
+	struct findings findings;
+
+	judged(&findings);
+	print(&findings, columns, false);
+	IS_STR(strstr(printed, words) ? words : printed, words, "%s", name);
+	findings_free(&findings);
+}
+
+static void test_acceptance(void)
+{
+	EDIT(CMAP, "sha256", "none");
+	ANSWERS(HEALTH, 0, "accepted=no-authentication:all\n");
+	finds("", "ok       corosync      accepted: messages are not authenticated");
+	EDIT(CMAP, "= 3650", "= 999");
+	EDIT(CMAP, "sha256", "none");
+	ANSWERS(HEALTH, 0, "accepted=no-authentication:all\n");
+	finds("?corosync", "accepted: messages are not");
+
+	EDIT(DEVICES, "gfs2", "ext4");
+	ANSWERS(HEALTH, 0, "accepted=local-file-system:vg/data\n");
+	finds("", "accepted: /srv (ext4) on vg/data");
+	EDIT(DEVICES, "gfs2", "ext4");
+	ANSWERS(HEALTH, 0, "accepted=local-file-system:vg/other\n");
+	finds("?mounts", "/srv (ext4) on vg/data");
+	EDIT(LVM_VERSION, ".16", ".37");
+	ANSWERS(HEALTH, 0, "accepted=lvm-untested:2.03.36\n");
+	finds("?lvm-version", "LVM 2.03.37 is untested");
+
+	EDIT(MACHINE, "=200000", "=60");
+	ANSWERS(HEALTH, 0, "accepted=run-full:all\n");
+	finds("!run", "/run is full");
+	EDIT(DLM_CONFIG, "enable_fencing=1", "enable_fencing=0");
+	ANSWERS(HEALTH, 0, "accepted=fencing-off:enable_fencing\n");
+	finds("!fencing", "no mirror is activated");
+}
+
+static void test_kinds(void)
+{
+	struct names unraised = { .count = 0 };
+
+	EDIT(MACHINE, "=200000", "=60");
+	prints(1, "alone\",\"kind\":\"run-full\"}", "JSON has the kind of a fault");
+	EDIT(CMAP, "sha256", "none");
+	prints(1, "\"kind\":\"no-authentication\",\"risk\":\"open\"}", "of a risk");
+	EDIT(CMAP, "sha256", "none");
+	ANSWERS(HEALTH, 0, "accepted=no-authentication:all\n");
+	prints(1, "\"kind\":\"no-authentication\",\"risk\":\"accepted\"}", "of an accepted one");
+	ANSWERS(HEALTH, 0, "problem=later\nkind=later\nseverity=critical\ntext=x\nadvice=y");
+	prints(1, "\"problem\",\"text\":\"x\",\"cure\":\"y\",\"kind\":\"later\"}",
+	       "and of a later release's");
+	EDIT(LVM_CONF, "locking_type=1", "locking_type=3");
+	EDIT(LVM_CONF, "monitoring=1", "monitoring=0");
+	EDIT(MACHINE, "=200000", "=60");
+	prints(80, "accept-risk:\n         lvm.conf      lvm-setting\n\n1 problem",
+	       "a terminal gets each kind that can be accepted");
+	EDIT(LVM_CONF, "monitoring=1", "monitoring=0");
+	prints(0, "1 mirror\n\n0 problems", "and a program does not");
+
+	for (enum finding_id id = FINDING_DOCTOR_FIRST; id < FINDING_END; id++)
+		if (!was_raised[id])
+			names_add(&unraised, finding_kind(id));
+	IS_STR(unraised.text, "", "each row of the doctor has a case");
+}
+
 int main(void)
 {
 	well();
@@ -705,5 +782,7 @@ int main(void)
 	test_extremes();
 	test_print();
 	test_setup();
+	test_acceptance();
+	test_kinds();
 	return tap_done();
 }

@@ -6,6 +6,7 @@
 #include "lib/mirror/vg_policy.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_command.h"
+#include "tools/doctor/doctor_judge.h"
 
 /* A mirrored snapshot is in both lists, and has its risks as a snapshot. */
 static const json_t *lv_find(const json_t *view, const char *name)
@@ -24,9 +25,9 @@ static bool tags_change(const json_t *lv, bool removes)
 	const char *name = doc_text(lv, "name");
 	struct words command = { 3, { "lvchange", "-qq", name } };
 	json_auto_t *kinds = json_array();
-	char option[FINDING_END][64];
+	char option[FINDING_DOCTOR_FIRST][64];
 
-	for (enum finding_id id = FINDING_NONE; id < FINDING_END; id++) {
+	for (enum finding_id id = FINDING_NONE; id < FINDING_DOCTOR_FIRST; id++) {
 		if (removes ? finding_class(id) != CLASS_RISK :
 			      !doc_get(doc_get(lv, "risks"), finding_kind(id)))
 			continue;
@@ -44,28 +45,44 @@ static bool tags_change(const json_t *lv, bool removes)
 
 /* ---- the risks of the nodes' setup, which are named by their kind ---- */
 
+static void doctor_risks_add(json_t *risks, const char *kind)
+{
+	struct findings findings = { .count = 0 };
+
+	if (!doctor_examine(&findings))
+		for (size_t i = 0; i < findings.count; i++)
+			if (finding_is_risk(&findings.at[i]) && !strcmp(findings.at[i].kind, kind))
+				doc_set_add(risks, findings.at[i].risk);
+	findings_free(&findings);
+}
+
 /* Returns a new array of the "KIND:SUBJECT" that are present, or with @removes accepted. */
 static json_t *setup_risks(const json_t *view, enum finding_id id, bool removes)
 {
 	static const char *const lists[] = { "problems", "notices" };
 	const char *kind = finding_kind(id);
-	json_t *risks = json_array();
+	json_auto_t *risks = json_object();
 
-	DOC_EACH(risk, removes ? doc_get(view, "accepted_risks") : NULL)
-		if (!strncmp(doc_string(risk), kind, strlen(kind)) &&
-		    doc_string(risk)[strlen(kind)] == ':')
-			doc_append(risks, json_incref(risk));
-	for (size_t i = 0; !removes && i < CM_ARRAY_COUNT(lists); i++)
+	if (removes) {
+		DOC_EACH(risk, doc_get(view, "accepted_risks"))
+			if (!strncmp(doc_string(risk), kind, strlen(kind)) &&
+			    doc_string(risk)[strlen(kind)] == ':')
+				doc_set_add(risks, doc_string(risk));
+		return doc_sorted(risks);
+	}
+	for (size_t i = 0; i < CM_ARRAY_COUNT(lists) && finding_class(id) == CLASS_RISK; i++)
 		DOC_EACH(entry, doc_get(view, lists[i]))
-			if (doc_is(entry, "kind", kind) && finding_class(id) == CLASS_RISK)
-				(void)json_array_extend(risks, doc_get(entry, "risks"));
-	return risks;
+			DOC_EACH(risk, doc_get(entry, "risks"))
+				if (doc_is(entry, "kind", kind))
+					doc_set_add(risks, doc_string(risk));
+	doctor_risks_add(risks, kind);
+	return doc_sorted(risks);
 }
 
 /* On every started VG, so that it outlasts the removal of one. */
-static bool setup_tags_change(const json_t *view, enum finding_id id, bool removes)
+static bool setup_tags_change(const json_t *view, const char *kind, const json_t *risks,
+			      bool removes)
 {
-	json_auto_t *risks = setup_risks(view, id, removes);
 	struct words command = { 2, { "vgchange", "-qq" } };
 	json_auto_t *options = json_array();
 
@@ -79,17 +96,17 @@ static bool setup_tags_change(const json_t *view, enum finding_id id, bool remov
 		word_add(&command, doc_text(vg, "name"));
 	if (json_array_size(risks) && !command_run(&command))
 		return false;
-	printf("%s: accepted risks: %s.\n", finding_kind(id),
+	printf("%s: accepted risks: %s.\n", kind,
 	       removes ? "none" : doc_list(risks, SIZE_MAX).text);
 	return true;
 }
 
-/* NULL, or why @name is refused. */
-static const char *refusal(const json_t *view, const char *name, bool removes)
+/* NULL, or why @name is refused. The risks of a kind are entered in @kinds. */
+static const char *refusal(const json_t *view, const char *name, bool removes, json_t *kinds)
 {
 	const json_t *lv = lv_find(view, name_as_lv(name).text);
 	enum finding_id id = finding_of(name);
-	json_auto_t *risks = NULL;
+	const json_t *risks;
 
 	if (lv)
 		return removes || doc_get(lv, "risks") ? NULL : "has no risk to accept";
@@ -97,28 +114,29 @@ static const char *refusal(const json_t *view, const char *name, bool removes)
 		return "is no known mirror or snapshot";
 	if (!json_array_size(doc_get(view, "vgs")))
 		return "can be accepted only while a shared VG is started";
-	risks = setup_risks(view, id, false);
+	risks = doc_set(kinds, name, setup_risks(view, id, removes));
 	return removes || json_array_size(risks) ? NULL : "is no present risk of a node's setup";
 }
 
 int verb_accept_risk(const struct call *call, struct cm_errmsg *err)
 {
-	json_auto_t *view = NULL;
+	json_auto_t *view = NULL, *kinds = json_object();
 	int r = cluster_view_get(&view, err);
 
 	for (char **name = call->names; !r && *name; name++) {
-		const char *why = refusal(view, *name, call->removes);
+		const char *why = refusal(view, *name, call->removes, kinds);
 
 		if (!why)
 			continue;
-		cm_err_set(err, "%s %s; see cmirrorctl cluster", *name, why);
+		cm_err_set(err, "%s %s; see cmirrorctl %s", *name, why,
+			   finding_of(*name) ? "doctor" : "cluster");
 		return -ENOENT;
 	}
 	for (char **name = call->names; !r && *name; name++) {
 		const json_t *lv = lv_find(view, name_as_lv(*name).text);
 
 		if (lv ? !tags_change(lv, call->removes) :
-			 !setup_tags_change(view, finding_of(*name), call->removes))
+			 !setup_tags_change(view, *name, doc_get(kinds, *name), call->removes))
 			return EXIT_FAILED;
 	}
 	return r;

@@ -8,15 +8,12 @@
 
 int verb_doctor(const struct call *call, struct cm_errmsg *err)
 {
-	struct facts facts = { .of = { { .state = FACT_STUCK } } };
 	struct findings findings = { .count = 0 };
 	int r;
 
 	if (geteuid())
 		return -EACCES;
-	r = facts_gather(&facts);
-	if (!r)
-		r = doctor_judge(&facts, &findings);
+	r = doctor_examine(&findings);
 	if (r)
 		cm_err_set(err, "%s", cm_strerror(r));
 	else if (call->as_json)
@@ -26,6 +23,5 @@ int verb_doctor(const struct call *call, struct cm_errmsg *err)
 	if (!r && findings_worst(&findings) == VERDICT_PROBLEM)
 		r = EXIT_FAILED;
 	findings_free(&findings);
-	facts_free(&facts);
 	return r;
 }

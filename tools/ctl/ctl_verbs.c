@@ -143,7 +143,8 @@ const struct verb ctl_verbs[] = {
 	{"accept-risk", .run = verb_accept_risk, .names = NAMES_SOME, .group = GROUP_CONFIGURE,
 	 .arguments = "VG/LV|KIND...", .completion = ":lv ...",
 	 .summary = "stop warning of a risk that is deliberate",
-	 .details = "VG/LV: that it would not survive an array. KIND: a finding of the setup.\n",
+	 .details = "VG/LV: that it would not survive an array. KIND: a risk that health or\n"
+		    "the doctor names.\n",
 	 .options = {{OPT_DELETE, "warn again"}}},
 	{"region", "create", .run = verb_region_create, .names = NAMES_ANY,
 	 .group = GROUP_CONFIGURE, .arguments = "DEVICE...", .completion = ":file ...",

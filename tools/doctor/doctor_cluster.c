@@ -51,12 +51,14 @@ static void nodelist_judge(struct judge *j)
 
 	for (count = 0; judge_node(j, count, &node); count++)
 		if (strstr(cmap_get(j, "runtime.members.", node.id, "ip"), "ip(127."))
-			judge_warning(j, "%s has a loopback address, which no other node reaches\n"
-				      "name all nodes by their addresses" EVERYWHERE ", and look "
-				      "at /etc/hosts", node.name);
+			judge_raise(j, FINDING_LOOPBACK_ADDRESS,
+				    "%s has a loopback address, which no other node reaches\nname "
+				    "all nodes by their addresses" EVERYWHERE ", and look at "
+				    "/etc/hosts", node.name);
 	if (count > NODES_MAX)
-		judge_warning(j, "%u nodes, and a mirror can be active on %u\nkeep the others off "
-			      "it by activation/volume_list in lvm.conf", count, NODES_MAX);
+		judge_raise(j, FINDING_TOO_MANY_NODES,
+			    "%u nodes, and a mirror can be active on %u\nkeep the others off it by "
+			    "activation/volume_list in lvm.conf", count, NODES_MAX);
 }
 
 void check_corosync(struct judge *j)
@@ -70,22 +72,26 @@ void check_corosync(struct judge *j)
 	uint64_t token_ms = fact_number(j->facts, SOURCE_CMAP, "runtime.config.totem.token");
 
 	if (judge_is_alone(j)) {
-		judge_warning(j, "there is no " COROSYNC_CONF_FILE ": this node is alone\nfor a "
-			      "cluster write one, the same on all nodes; see cmirror(7)");
+		judge_raise(j, FINDING_NO_CLUSTER,
+			    "there is no " COROSYNC_CONF_FILE ": this node is alone\nfor a cluster "
+			    "write one, the same on all nodes; see cmirror(7)");
 		return;
 	}
 	if (!judge_daemon(j, &corosync))
 		return;
 	if (!*name)
-		judge_problem(j, "the cluster has no name, and lvmlockd needs one\nset "
-			      "totem.cluster_name" EVERYWHERE);
+		judge_raise(j, FINDING_COROSYNC_CONF,
+			    "the cluster has no name, and lvmlockd needs one\nset "
+			    "totem.cluster_name" EVERYWHERE);
 	if (token_ms < TOKEN_MIN_MS)
-		judge_warning(j, "a node that pauses for %" PRIu64 " ms is fenced\nset totem.token "
-			      "to 3000 or more" EVERYWHERE, token_ms);
+		judge_raise(j, FINDING_TOKEN_SHORT,
+			    "a node that pauses for %" PRIu64 " ms is fenced\nset totem.token to "
+			    "3000 or more" EVERYWHERE, token_ms);
 	if (!*hash || !strcmp(hash, "none"))
-		judge_warning(j, "messages are not authenticated: any host on this network can "
-			      "corrupt mirrors\ncorosync-keygen; transport knet, crypto_cipher and "
-			      "crypto_hash" EVERYWHERE);
+		judge_raise(j, FINDING_NO_AUTHENTICATION,
+			    "messages are not authenticated: any host on this network can corrupt "
+			    "mirrors\ncorosync-keygen; transport knet, crypto_cipher and "
+			    "crypto_hash" EVERYWHERE);
 	nodelist_judge(j);
 	judge_ok(j, "cluster %s, token %" PRIu64 " ms, authenticated", name, token_ms);
 }
@@ -116,8 +122,9 @@ void check_quorum(struct judge *j)
 	if (!judge_needs_cluster(j) || !judge_needs(j, SOURCE_CMAP, "corosync"))
 		return;
 	if (!fact_is(j->facts, SOURCE_CMAP, "quorum.provider", "corosync_votequorum")) {
-		judge_problem(j, "corosync counts no votes\nset quorum.provider: "
-			      "corosync_votequorum" EVERYWHERE);
+		judge_raise(j, FINDING_COROSYNC_CONF,
+			    "corosync counts no votes\nset quorum.provider: corosync_votequorum"
+			    EVERYWHERE);
 		return;
 	}
 	if (!judge_wants(j, SOURCE_QUORUM, "the votes"))
@@ -130,11 +137,12 @@ void check_quorum(struct judge *j)
 	(void)snprintf(tally, sizeof(tally), "%" PRIu64 " of %" PRIu64 " votes, %" PRIu64 " needed",
 		       votes, expected, needed);
 	if (!fact_is(j->facts, SOURCE_QUORUM, "Quorate", "Yes"))
-		judge_problem(j, "no quorum: %s\nbring back %s, or the network between", tally,
-			      away.count ? away.text : "the quorum device");
+		judge_raise(j, FINDING_NO_QUORUM,
+			    "no quorum: %s\nbring back %s, or the network between", tally,
+			    away.count ? away.text : "the quorum device");
 	else if (away.count)
-		judge_warning(j, "%s%s\nbring back %s", tally,
-			      votes <= needed ? ": none to spare" : "", away.text);
+		judge_raise(j, FINDING_NODE_DOWN, "%s%s\nbring back %s", tally,
+			    votes <= needed ? ": none to spare" : "", away.text);
 	rules_judge(j, &(struct votes){ count, count - away.count, listed_votes, votes, expected,
 					.needed = needed });
 	judge_ok(j, "%s", tally);

@@ -56,17 +56,19 @@ void check_dlm(struct judge *j)
 			names_add(&waiting, object_get(lockspace, "lockspace"));
 	}
 	if (waiting.count && (has_no_quorum || *fact_get(j->facts, SOURCE_DLM_STATUS, "fence")))
-		judge_problem(j, "no lock is granted in %s\nthey wait for %s: see there",
-			      waiting.text, has_no_quorum ? "quorum" : "fencing");
+		judge_raise(j, FINDING_LOCKS_STOPPED,
+			    "no lock is granted in %s\nthey wait for %s: see there", waiting.text,
+			    has_no_quorum ? "quorum" : "fencing");
 	else if (waiting.count)
-		judge_warning(j, "no lock is granted in %s while nodes join or leave\nif that "
-			      "lasts, dlm_tool ls says what they wait for", waiting.text);
+		judge_raise(j, FINDING_LOCKS_BLOCKED,
+			    "no lock is granted in %s while nodes join or leave\nif that lasts, "
+			    "dlm_tool ls says what they wait for", waiting.text);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(needed); i++)
 		if (is_off(j, needed[i]))
-			judge_warning(j, "%s is 0: a node without quorum acts as if it had "
-				      "quorum\nremove it "
-				      "from " DLM_CONF_FILE "; dlm_tool reload_config",
-				      needed[i]);
+			judge_raise_for(j, FINDING_QUORUM_IGNORED, needed[i],
+					"%s is 0: a node without quorum acts as if it had quorum\n"
+					"remove it from " DLM_CONF_FILE "; dlm_tool reload_config",
+					needed[i]);
 	if (judge_wants(j, SOURCE_LOCKSPACES, "the lockspaces"))
 		judge_ok(j, "lockspaces: %s", all.count ? all.text : "none");
 }
@@ -76,12 +78,15 @@ void check_dlm(struct judge *j)
 static void off_tell(struct judge *j, const char *option)
 {
 	char allowed[WORD_BYTES];
+	enum finding_id id;
 
 	word_get(fact_get(j->facts, SOURCE_CONF, "words"), "allow_no_fencing", allowed);
-	judge_problem(j, "%s is 0: %s\nconfigure fencing in " DLM_CONF_FILE " on all nodes, see "
-		      "dlm.conf(5), and restart the cluster", option,
-		      *allowed == '1' ? "a node that hangs and wakes up again destroys data" :
-					"no mirror is activated");
+	id = *allowed == '1' ? FINDING_FENCING_WAIVED : FINDING_FENCING_OFF;
+	judge_raise_for(j, id, option,
+			"%s is 0: %s\nconfigure fencing in " DLM_CONF_FILE " on all nodes, see "
+			"dlm.conf(5), and restart the cluster", option,
+			*allowed == '1' ? "a node that hangs and wakes up again destroys data" :
+			"no mirror is activated");
 }
 
 /* "fence 3 nodedown pid ...". Without quorum it names the majority, which is likely alive. */
@@ -97,9 +102,10 @@ static void pending_judge(struct judge *j)
 		if (!strncmp(node.id, line, (size_t)len) && !node.id[len])
 			(void)snprintf(name, sizeof(name), "%s", node.name);
 	if (len && !fact_is(j->facts, SOURCE_QUORUM, "Quorate", "No"))
-		judge_problem(j, "%s is not fenced yet: locks and recovery wait\njournalctl "
-			      "-u dlm shows the agent's output; only if you are certain that the "
-			      "node is off: dlm_tool fence_ack %.*s", name, len, line);
+		judge_raise(j, FINDING_NODE_LOST,
+			    "%s is not fenced yet: locks and recovery wait\njournalctl -u dlm "
+			    "shows the agent's output; only if you are certain that the node is "
+			    "off: dlm_tool fence_ack %.*s", name, len, line);
 }
 
 static void devices_judge(struct judge *j)

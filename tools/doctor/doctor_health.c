@@ -8,8 +8,10 @@
 
 static void entry_print(FILE *out, const char *key, const json_t *entry)
 {
-	(void)fprintf(out, "\n%s=%s\nseverity=%s\ntext=%s\nadvice=%s\n", key,
-		      doc_text(entry, "kind"), doc_text(entry, "severity"), doc_text(entry, "text"),
+	const char *kind = doc_text(entry, "kind");
+
+	(void)fprintf(out, "\n%s=%s\nkind=%s\nseverity=%s\ntext=%s\nadvice=%s\n", key, kind, kind,
+		      doc_text(entry, "severity"), doc_text(entry, "text"),
 		      doc_text(entry, "advice"));
 	DOC_EACH(risk, doc_get(entry, "risks"))
 		(void)fprintf(out, "%s=1\n", doc_string(risk));
@@ -38,56 +40,12 @@ int look_health(FILE *out)
 	return 0;
 }
 
-enum verdict verdict_of(enum severity severity)
-{
-	return severity == SEVERITY_CRITICAL ? VERDICT_PROBLEM : VERDICT_WARNING;
-}
-
-struct risk {
-	char text[sizeof((struct finding){ 0 }.risk)];
-};
-
-static struct risk risk_of(const struct judge *j, enum finding_id id, const char *subject)
-{
-	struct risk risk;
-
-	(void)snprintf(risk.text, sizeof(risk.text), "%.30s:%.60s", finding_kind(id),
-		       subject ?: judge_nodeid(j));
-	return risk;
-}
-
-bool judge_view_has(const struct judge *j, enum finding_id id)
-{
-	return *fact_get(j->facts, SOURCE_HEALTH, risk_of(j, id, NULL).text);
-}
-
-void judge_finding(struct judge *j, enum finding_id id, const char *subject, const char *text,
-		   const char *advice)
-{
-	struct risk risk = risk_of(j, id, subject);
-	struct findings *all = j->findings;
-	size_t before = all->count;
-
-	if (fact_find(j->facts, SOURCE_HEALTH, "accepted", risk.text))
-		judge_ok(j, "accepted: %s", text);
-	else
-		judge_say(j, verdict_of(finding_severity(id)), "%s\n%s", text, advice);
-	if (all->count > before)
-		memcpy(all->at[before].risk, risk.text, sizeof(risk.text));
-}
-
-void judge_own_finding(void *j, enum finding_id id, const char *text, const char *advice)
-{
-	judge_finding(j, id, NULL, text, advice);
-}
-
 static void problem_say(struct judge *j, const struct object *problem)
 {
 	for (size_t i = 0; i < j->findings->count; i++)
 		if (*j->findings->at[i].risk && *object_get(problem, j->findings->at[i].risk))
 			return;		/* its own check has said it */
-	judge_say(j, verdict_of(severity_of(object_get(problem, "severity"))), "%s\n%s",
-		  object_get(problem, "text"), object_get(problem, "advice"));
+	judge_relay(j, NULL, problem);
 }
 
 void check_logs(struct judge *j)
@@ -96,12 +54,12 @@ void check_logs(struct judge *j)
 		return;
 	FACT_EACH(mirror, j->facts, SOURCE_CLVMD, "mirror")
 		if (object_number(mirror, "log_format") == 1)
-			judge_warning(j, "%s/%s uses log format 1, so its writes wait when a leg "
-				      "fails: %s\nclvmd upgrades it once all nodes run this "
-				      "release and its module, unless cmirror.conf sets "
-				      "log_format = 1", object_get(mirror, "vg"),
-				      object_get(mirror, "lv"),
-				      object_get(mirror, "format_reason"));
+			judge_raise(j, FINDING_OLD_LOG_FORMAT,
+				    "%s/%s uses log format 1, so its writes wait when a leg fails: "
+				    "%s\nclvmd upgrades it once all nodes run this release and its "
+				    "module, unless cmirror.conf sets log_format = 1",
+				    object_get(mirror, "vg"), object_get(mirror, "lv"),
+				    object_get(mirror, "format_reason"));
 	FACT_EACH(problem, j->facts, SOURCE_HEALTH, "problem")
 		if (finding_of(object_get(problem, "problem")) == FINDING_LOG_AT_RISK)
 			problem_say(j, problem);

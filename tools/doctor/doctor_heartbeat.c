@@ -64,19 +64,23 @@ bool judge_is_unit_unused(const struct judge *j, const char *id)
 static void judge_configuration(struct judge *j)
 {
 	if (*get(j, "conf_error"))
-		judge_problem(j, "%s\ncorrect it on all nodes: cmirror-dlmd will not start again",
-			      get(j, "conf_error"));
+		judge_raise(j, FINDING_HEARTBEAT_CONF,
+			    "%s\ncorrect it on all nodes: cmirror-dlmd will not start again",
+			    get(j, "conf_error"));
 	else if (strcmp(get(j, "conf_threshold"), get(j, "threshold")))
-		judge_problem(j, "the heartbeat threshold is %s in " O2CB_DEFAULTS ", but %s in "
-			      "the running cluster: this node cannot rejoin\nchange it back, or "
-			      "change it on all nodes and restart them together",
-			      get(j, "conf_threshold"), get(j, "threshold"));
+		judge_raise(j, FINDING_HEARTBEAT_CONF,
+			    "the heartbeat threshold is %s in " O2CB_DEFAULTS ", but %s in the "
+			    "running cluster: this node cannot rejoin\nchange it back, or change "
+			    "it on all nodes and restart them together", get(j, "conf_threshold"),
+			    get(j, "threshold"));
 	if (*get(j, "has_duplicate") == '1')
-		judge_problem(j, "another machine is using this node's number\nstop it, and give "
-			      "each node its own number in " O2CB_CLUSTER_CONF);
+		judge_raise(j, FINDING_HEARTBEAT_CONF,
+			    "another machine is using this node's number\nstop it, and give each "
+			    "node its own number in " O2CB_CLUSTER_CONF);
 	if (!strcmp(get(j, "watchdog_identity"), "Software Watchdog"))
-		judge_warning(j, "softdog cannot reset a node whose kernel hangs or whose virtual "
-			      "machine is paused\nuse a hardware watchdog: see cmirror-dlmd(8)");
+		judge_raise(j, FINDING_SOFTDOG,
+			    "softdog cannot reset a node whose kernel hangs or whose virtual "
+			    "machine is paused\nuse a hardware watchdog: see cmirror-dlmd(8)");
 }
 
 static void judge_nodes(struct judge *j)
@@ -85,16 +89,19 @@ static void judge_nodes(struct judge *j)
 		const char *name = object_get(node, "node");
 
 		if (has_state(node, "awaiting-fencing"))
-			judge_problem(j, "%s is not fenced yet: locks and recovery wait\nif this "
-				      "outlasts the dead time, its kernel still runs: reset it",
-				      name);
+			judge_raise(j, FINDING_NODE_LOST,
+				    "%s is not fenced yet: locks and recovery wait\nif this "
+				    "outlasts the dead time, its kernel still runs: reset it",
+				    name);
 		else if (has_state(node, "unreachable"))
-			judge_problem(j, "%s is cut off, or has left corosync: one side will be "
-				      "reset\ncheck the network and the firewall", name);
+			judge_raise(j, FINDING_HEARTBEAT_LOST,
+				    "%s is cut off, or has left corosync: one side will be reset\n"
+				    "check the network and the firewall", name);
 		if (*object_get(node, "has_watchdog") == '0')
-			judge_problem(j, "%s has no watchdog: if it hangs and wakes up again, it "
-				      "destroys data\nrun its cmirror-dlmd without --no-watchdog",
-				      name);
+			judge_raise_for(j, FINDING_NO_WATCHDOG, name,
+					"%s has no watchdog: if it hangs and wakes up again, it "
+					"destroys data\nrun its cmirror-dlmd without --no-watchdog",
+					name);
 	}
 }
 
@@ -109,9 +116,10 @@ static void judge_arrays(struct judge *j, uint64_t total)
 				count += object_number(other, "is_cluster_region");
 		if (2 * count <= total)
 			continue;
-		judge_warning(j, "%s holds %" PRIu64 " of %" PRIu64 " cluster regions: if it "
-			      "fails, all nodes are reset\nuse three regions on three arrays",
-			      array, count, total);
+		judge_raise(j, FINDING_REGIONS_SHARE_ARRAY,
+			    "%s holds %" PRIu64 " of %" PRIu64 " cluster regions: if it fails, all "
+			    "nodes are reset\nuse three regions on three arrays", array, count,
+			    total);
 		return;
 	}
 }
@@ -126,14 +134,16 @@ static void judge_regions(struct judge *j)
 		named += object_number(region, "is_cluster_region") ||
 			 *object_get(region, "region") == '-';
 		if (has_state(region, "failed"))
-			judge_warning(j, "the heartbeat on %s has failed: %s\nrestore the device: "
-				      "a node is reset without a majority of the cluster regions",
-				      object_get(region, "device"), *reason ? reason : "I/O hangs");
+			judge_raise(j, FINDING_HEARTBEAT,
+				    "the heartbeat on %s has failed: %s\nrestore the device: a "
+				    "node is reset without a majority of the cluster regions",
+				    object_get(region, "device"), *reason ? reason : "I/O hangs");
 	}
 	if (named < total)
-		judge_warning(j, "this node uses only %" PRIu64 " of %" PRIu64 " cluster regions\n"
-			      "add the others to /etc/default/cmirror-dlmd, and with cmirrorctl "
-			      "region join", named, total);
+		judge_raise(j, FINDING_HEARTBEAT,
+			    "this node uses only %" PRIu64 " of %" PRIu64 " cluster regions\nadd "
+			    "the others to /etc/default/cmirror-dlmd, and with cmirrorctl region "
+			    "join", named, total);
 	judge_arrays(j, total);
 }
 
@@ -147,9 +157,10 @@ static void judge_corosync(struct judge *j)
 	if (*fact_get(j->facts, SOURCE_CMAP, "quorum.device.model"))
 		ms += sync_ms ? sync_ms : 30000;
 	if (ms > fact_number(j->facts, SOURCE_HEARTBEAT, "network_ms"))
-		judge_warning(j, "corosync can need %" PRIu64 " ms to resolve a partition, so the "
-			      "side with quorum may be reset\nset O2CB_HEARTBEAT_THRESHOLD to at "
-			      "least %" PRIu64 " on all nodes", ms, 3 * ms / HB_BEAT_MS + 1);
+		judge_raise(j, FINDING_HEARTBEAT_THRESHOLD,
+			    "corosync can need %" PRIu64 " ms to resolve a partition, so the side "
+			    "with quorum may be reset\nset O2CB_HEARTBEAT_THRESHOLD to at least %"
+			    PRIu64 " on all nodes", ms, 3 * ms / HB_BEAT_MS + 1);
 }
 
 void check_heartbeat_fencing(struct judge *j)
@@ -182,29 +193,34 @@ void check_heartbeat_dlm(struct judge *j)
 	struct names all = { 0 };
 
 	if (judge_process(j, "dlm_controld") || is_enabled(j, "dlm.service"))
-		judge_problem(j, "dlm_controld is running or enabled, and conflicts with "
-			      "cmirror-dlmd\nsystemctl mask --now dlm");
+		judge_raise(j, FINDING_DLM_CONFLICT,
+			    "dlm_controld is running or enabled, and conflicts with cmirror-dlmd\n"
+			    "systemctl mask --now dlm");
 	if (!judge_daemon(j, &dlmd))
 		return;
 	if (*get(j, "start_error"))
-		judge_problem(j, "cmirror-dlmd did not start: %s\ncorrect that and start it again; "
-			      "if it is not wanted, remove " DLMD_ERROR_FILE,
-			      get(j, "start_error"));
+		judge_raise(j, FINDING_DAEMON_DOWN,
+			    "cmirror-dlmd did not start: %s\ncorrect that and start it again; if "
+			    "it is not wanted, remove " DLMD_ERROR_FILE, get(j, "start_error"));
 	else if (!*get(j, "cluster"))
-		judge_problem(j, "cmirror-dlmd does not run\nsystemctl start cmirror-dlmd");
+		judge_raise(j, FINDING_DAEMON_DOWN,
+			    "cmirror-dlmd does not run\nsystemctl start cmirror-dlmd");
 	else if (!strcmp(get(j, "state"), "stopping"))
-		judge_warning(j, "cmirror-dlmd will stop when its lockspaces are released\nunmount "
-			      "the cluster file systems, and stop the LVM locks");
+		judge_raise(j, FINDING_HEARTBEAT,
+			    "cmirror-dlmd will stop when its lockspaces are released\nunmount the "
+			    "cluster file systems, and stop the LVM locks");
 	else if (strcmp(get(j, "state"), "member"))
-		judge_warning(j, "this node is %s: %s\nsee journalctl -u cmirror-dlmd",
-			      get(j, "state"), get(j, "reason"));
+		judge_raise(j, FINDING_HEARTBEAT,
+			    "this node is %s: %s\nsee journalctl -u cmirror-dlmd", get(j, "state"),
+			    get(j, "reason"));
 	judge_dlm_ports(j);
 	EACH(lockspace, "lockspace") {
 		names_add(&all, object_get(lockspace, "lockspace"));
 		if (*object_get(lockspace, "waiting_for"))
-			judge_warning(j, "lockspace %s waits for %s\nif this lasts, run cmirrorctl "
-				      "doctor there", object_get(lockspace, "lockspace"),
-				      object_get(lockspace, "waiting_for"));
+			judge_raise(j, FINDING_LOCKS_BLOCKED,
+				    "lockspace %s waits for %s\nif this lasts, run cmirrorctl "
+				    "doctor there", object_get(lockspace, "lockspace"),
+				    object_get(lockspace, "waiting_for"));
 	}
 	judge_ok(j, "lockspaces: %s", all.count ? all.text : "none");
 }

@@ -43,6 +43,20 @@ int doctor_judge(const struct facts *facts, struct findings *findings)
 	return findings->is_short ? -ENOMEM : 0;
 }
 
+int doctor_examine(struct findings *findings)
+{
+	struct facts facts = { .of = { { .state = FACT_STUCK } } };
+	int r = facts_gather(&facts) ?: doctor_judge(&facts, findings);
+
+	facts_free(&facts);
+	return r;
+}
+
+bool finding_is_risk(const struct finding *finding)
+{
+	return finding_class(finding->id) == CLASS_RISK;
+}
+
 enum verdict findings_worst(const struct findings *findings)
 {
 	enum verdict worst = VERDICT_OK;
@@ -62,49 +76,133 @@ void findings_free(struct findings *findings)
 /* ---- saying ---- */
 
 /* Words of other programs and other nodes go to a terminal. */
-static void text_set(char to[FINDING_BYTES], const char *text)
+static void text_set(char *to, size_t size, const char *text)
 {
 	size_t i;
 
-	for (i = 0; text[i] && i < FINDING_BYTES - 1; i++)
+	for (i = 0; text[i] && i < size - 1; i++)
 		to[i] = text[i] < ' ' || text[i] > '~' ? '?' : text[i];
 	to[i] = '\0';
 }
 
-static void CM_PRINTF(3, 0) say(struct judge *j, enum verdict verdict, const char *fmt,
-				va_list args)
+/* Returns NULL if memory is short. */
+static struct finding *finding_add(struct judge *j, enum verdict verdict, const char *text,
+				   const char *cure)
 {
 	struct findings *all = j->findings;
-	struct finding *grown, *finding;
-	char *text, *cure;
+	struct finding *finding = realloc(all->at, (all->count + 1) * sizeof(*finding));
 
-	if (verdict < VERDICT_WARNING && all->count > j->first)
-		return;
-	grown = realloc(all->at, (all->count + 1) * sizeof(*grown));
-	if (grown)
-		all->at = grown;
-	if (!grown || vasprintf(&text, fmt, args) < 0) {
+	if (!finding) {
 		all->is_short = true;
-		return;
+		return NULL;
 	}
-	cure = strchr(text, '\n');
-	CM_ASSERT(!cure == (verdict < VERDICT_WARNING));
-	if (cure)
-		*cure++ = '\0';
-	finding = &all->at[all->count++];
+	all->at = finding;
+	finding += all->count++;
 	*finding = (struct finding){ .check = j->check, .verdict = verdict };
-	text_set(finding->text, text);
-	text_set(finding->cure, cure ? cure : "");
-	free(text);
+	text_set(finding->text, sizeof(finding->text), text);
+	text_set(finding->cure, sizeof(finding->cure), cure);
+	return finding;
 }
 
-void judge_say(struct judge *j, enum verdict verdict, const char *fmt, ...)
+static void CM_PRINTF(3, 0) note(struct judge *j, enum verdict verdict, const char *fmt,
+				 va_list args)
+{
+	char text[FINDING_BYTES];
+
+	(void)vsnprintf(text, sizeof(text), fmt, args);
+	if (j->findings->count == j->first)
+		(void)finding_add(j, verdict, text, "");
+}
+
+void judge_ok(struct judge *j, const char *fmt, ...)
 {
 	va_list args;
 
 	va_start(args, fmt);
-	say(j, verdict, fmt, args);
+	note(j, VERDICT_OK, fmt, args);
 	va_end(args);
+}
+
+void judge_skip(struct judge *j, const char *fmt, ...)
+{
+	va_list args;
+
+	va_start(args, fmt);
+	note(j, VERDICT_SKIPPED, fmt, args);
+	va_end(args);
+}
+
+static enum verdict verdict_of(enum severity severity)
+{
+	return severity == SEVERITY_CRITICAL ? VERDICT_PROBLEM : VERDICT_WARNING;
+}
+
+struct risk {
+	char text[KIND_BYTES + SUBJECT_BYTES];
+};
+
+static struct risk risk_of(const struct judge *j, enum finding_id id, const char *subject)
+{
+	struct risk risk;
+
+	(void)snprintf(risk.text, sizeof(risk.text), "%s:%s", finding_kind(id),
+		       subject ?: id < FINDING_DOCTOR_FIRST ? judge_nodeid(j) : "all");
+	return risk;
+}
+
+bool judge_view_has(const struct judge *j, enum finding_id id)
+{
+	return *fact_get(j->facts, SOURCE_HEALTH, risk_of(j, id, NULL).text);
+}
+
+void judge_raise_for(struct judge *j, enum finding_id id, const char *subject, const char *fmt, ...)
+{
+	struct risk risk = risk_of(j, id, subject);
+	char *text, *cure, accepted[FINDING_BYTES];
+	struct finding *finding;
+	va_list args;
+	int len;
+
+	va_start(args, fmt);
+	len = vasprintf(&text, fmt, args);
+	va_end(args);
+	if (len < 0) {
+		j->findings->is_short = true;
+		return;
+	}
+	cure = strchr(text, '\n');
+	CM_ASSERT(cure);
+	*cure++ = '\0';
+	(void)snprintf(accepted, sizeof(accepted), "accepted: %s", text);
+	if (finding_class(id) == CLASS_RISK &&
+	    fact_find(j->facts, SOURCE_HEALTH, "accepted", risk.text))
+		finding = finding_add(j, VERDICT_OK, accepted, "");
+	else
+		finding = finding_add(j, verdict_of(finding_severity(id)), text, cure);
+	free(text);
+	if (!finding)
+		return;
+	finding->id = id;
+	text_set(finding->kind, sizeof(finding->kind), finding_kind(id));
+	text_set(finding->risk, sizeof(finding->risk), risk.text);
+}
+
+void judge_own_finding(void *j, enum finding_id id, const char *text, const char *advice)
+{
+	judge_raise(j, id, "%s\n%s", text, advice);
+}
+
+void judge_relay(struct judge *j, const char *name, const struct object *entry)
+{
+	enum severity severity = severity_of(object_get(entry, "severity"));
+	char text[FINDING_BYTES];
+	struct finding *finding;
+
+	(void)snprintf(text, sizeof(text), "%s%s%s", name ?: "", name ? ": " : "",
+		       object_get(entry, "text"));
+	finding = finding_add(j, verdict_of(severity), text, object_get(entry, "advice"));
+	if (finding)
+		text_set(finding->kind, sizeof(finding->kind), object_get(entry, "kind"));
 }
 
 /* ---- what checks stand on ---- */
@@ -119,8 +217,9 @@ bool judge_needs(struct judge *j, enum source source, const char *who)
 bool judge_wants(struct judge *j, enum source source, const char *what)
 {
 	if (!fact_is_got(j->facts, source))
-		judge_warning(j, "cannot examine %s: %s\ntry again; check dmesg for a hung disk or "
-			      "a lack of memory", what, j->facts->of[source].why);
+		judge_raise(j, FINDING_NOT_EXAMINED,
+			    "cannot examine %s: %s\ntry again; check dmesg for a hung disk or a "
+			    "lack of memory", what, j->facts->of[source].why);
 	return fact_is_got(j->facts, source);
 }
 
@@ -146,11 +245,13 @@ bool judge_needs_cluster(struct judge *j)
 static void missing_tell(struct judge *j, const struct daemon *daemon)
 {
 	if (daemon->leaves_lockspaces && *fact_get(j->facts, SOURCE_LOCKSPACES, "lockspace"))
-		judge_problem(j, "%s has exited, and left lockspaces in the kernel\nreboot this "
-			      "node: a new process cannot take them over", daemon->name);
+		judge_raise(j, FINDING_DAEMON_DOWN,
+			    "%s has exited, and left lockspaces in the kernel\nreboot this node: a "
+			    "new process cannot take them over", daemon->name);
 	else
-		judge_problem(j, "%s does not run\nsystemctl start %s; if it exits again: "
-			      "journalctl -u %s", daemon->name, daemon->unit, daemon->unit);
+		judge_raise(j, FINDING_DAEMON_DOWN,
+			    "%s does not run\nsystemctl start %s; if it exits again: journalctl -u "
+			    "%s", daemon->name, daemon->unit, daemon->unit);
 }
 
 bool judge_daemon(struct judge *j, const struct daemon *daemon)
@@ -164,18 +265,21 @@ bool judge_daemon(struct judge *j, const struct daemon *daemon)
 	if (!process && fact->state != FACT_STUCK && fact_is_got(j->facts, SOURCE_PROCESSES))
 		missing_tell(j, daemon);
 	else if (*state == 'T' || *state == 't')
-		judge_problem(j, "%s is stopped, by a signal or a debugger\nkill -CONT %s",
-			      daemon->name, object_get(process, "pid"));
+		judge_raise(j, FINDING_DAEMON_HUNG,
+			    "%s is stopped, by a signal or a debugger\nkill -CONT %s", daemon->name,
+			    object_get(process, "pid"));
 	else if (*state == 'Z')
-		judge_problem(j, "%s has ended, but its process is still there\nit waits for the "
-			      "DLM or a disk: fix that, then systemctl restart %s", daemon->name,
-			      daemon->unit);
+		judge_raise(j, FINDING_DAEMON_HUNG,
+			    "%s has ended, but its process is still there\nit waits for the DLM or "
+			    "a disk: fix that, then systemctl restart %s", daemon->name,
+			    daemon->unit);
 	else if (fact->state == FACT_STUCK)
-		judge_problem(j, "%s does not answer%s\n%s", daemon->name,
-			      *state == 'D' ? ", and waits in the kernel" : "", daemon->cure_stuck);
+		judge_raise(j, FINDING_DAEMON_HUNG, "%s does not answer%s\n%s", daemon->name,
+			    *state == 'D' ? ", and waits in the kernel" : "", daemon->cure_stuck);
 	else
-		judge_problem(j, "cannot query %s: %s\nif it is not just starting or ending: "
-			      "journalctl -u %s", daemon->name, fact->why, daemon->unit);
+		judge_raise(j, FINDING_DAEMON_HUNG,
+			    "cannot query %s: %s\nif it is not just starting or ending: journalctl "
+			    "-u %s", daemon->name, fact->why, daemon->unit);
 	return false;
 }
 

@@ -12,6 +12,8 @@
 #include "tools/doctor/doctor_facts.h"
 
 #define FINDING_BYTES	640u
+#define KIND_BYTES	32U
+#define SUBJECT_BYTES	280U
 
 /* The later the worse. */
 enum verdict {
@@ -27,7 +29,9 @@ struct finding {
 	enum verdict verdict;
 	char text[FINDING_BYTES];	/* printable ASCII, as is the cure */
 	char cure[FINDING_BYTES];	/* never "" of a warning or problem, else always */
-	char risk[96];			/* "KIND:SUBJECT" if the cluster view has it too, or "" */
+	char kind[KIND_BYTES];		/* "" if nothing was found */
+	enum finding_id id;		/* FINDING_NONE also if it was relayed */
+	char risk[KIND_BYTES + SUBJECT_BYTES];	/* "KIND:SUBJECT", if it has an id */
 };
 
 /* Zero at first. Those of a check stand together, and each check has one at least. */
@@ -39,6 +43,10 @@ struct findings {
 
 /* Returns 0 or -ENOMEM; findings_free() in any case. */
 int doctor_judge(const struct facts *facts, struct findings *findings) CM_MUST_CHECK;
+/* The same with the facts of this node. */
+int doctor_examine(struct findings *findings) CM_MUST_CHECK;
+/* Can the administrator accept it? It has the verdict ok if that was done. */
+bool finding_is_risk(const struct finding *finding);
 enum verdict findings_worst(const struct findings *findings);
 void findings_free(struct findings *findings);
 
@@ -55,14 +63,27 @@ struct judge {
 	size_t first;	/* of its findings */
 };
 
-/* @fmt of a warning or problem: what is so, a newline, what to do. The other two verdicts are left
- * unsaid when the check has a finding already. */
-void judge_say(struct judge *j, enum verdict verdict, const char *fmt, ...) CM_PRINTF(3, 4);
-#define judge_ok(j, ...)	judge_say(j, VERDICT_OK, __VA_ARGS__)
-#define judge_skip(j, ...)	judge_say(j, VERDICT_SKIPPED, __VA_ARGS__)
-#define judge_warning(j, ...)	judge_say(j, VERDICT_WARNING, __VA_ARGS__)
-#define judge_problem(j, ...)	judge_say(j, VERDICT_PROBLEM, __VA_ARGS__)
+/* These two are left unsaid when the check has a finding already. */
+void judge_ok(struct judge *j, const char *fmt, ...) CM_PRINTF(2, 3);
+void judge_skip(struct judge *j, const char *fmt, ...) CM_PRINTF(2, 3);
 
+/*
+ * Raises a row of the table of findings, which gives the verdict. @fmt is the fact, a newline and
+ * the advice. A risk is accepted for its @subject, such as an LV or a setting. With NULL, that is
+ * this node for a row of health, and the whole cluster for a row of the doctor.
+ */
+void judge_raise_for(struct judge *j, enum finding_id id, const char *subject, const char *fmt, ...)
+	CM_PRINTF(4, 5);
+#define judge_raise(j, id, ...) judge_raise_for(j, id, NULL, __VA_ARGS__)
+/*
+ * Repeats a finding that lib/report or another node has raised, perhaps in a later release. @entry
+ * has its kind, severity, text and advice. @name, unless NULL, precedes the text.
+ */
+void judge_relay(struct judge *j, const char *name, const struct object *entry);
+/* Does the cluster view have this finding for this node, accepted or not? */
+bool judge_view_has(const struct judge *j, enum finding_id id);
+
+void judge_own_finding(void *j, enum finding_id id, const char *text, const char *advice);
 /* Says the findings of lib/report/prerequisites.h, which concern this node. */
 #define JUDGE_SINK(j) (&(struct finding_sink){ judge_own_finding, (j) })
 
@@ -143,16 +164,12 @@ void check_versions(struct judge *j);
 void check_conf(struct judge *j);
 void check_machine_id(struct judge *j);
 /* ---- doctor_health.c ---- */
-enum verdict verdict_of(enum severity severity);
-/* With the table's verdict, unless it is accepted for @subject, a setting; NULL = this node. */
-void judge_finding(struct judge *j, enum finding_id id, const char *subject, const char *text,
-		   const char *advice);
-void judge_own_finding(void *j, enum finding_id id, const char *text, const char *advice);
-/* Does the cluster view have this finding for this node, accepted or not? */
-bool judge_view_has(const struct judge *j, enum finding_id id);
 void check_logs(struct judge *j);
 void check_health(struct judge *j);
 /* ---- doctor_legs.c ---- */
+struct advice;
+/* Prints the keys that judge_relay() reads. */
+void look_advice(FILE *out, const struct advice *advice);
 void check_witness(struct judge *j);
 /* ---- doctor_mirrors.c ---- */
 void check_mirrors(struct judge *j);

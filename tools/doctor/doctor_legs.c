@@ -6,6 +6,12 @@
 
 #define TIMEOUT_S 9	/* within the doctor's patience */
 
+void look_advice(FILE *out, const struct advice *advice)
+{
+	fprintf(out, "kind=%s\nseverity=%s\ntext=%s\nadvice=%s\n\n", finding_kind(advice->id),
+		severity_word(finding_severity(advice->id)), advice->text, advice->remedy);
+}
+
 void look_legs_in(const struct report *report, FILE *out)
 {
 	struct advice_list list;
@@ -17,9 +23,10 @@ void look_legs_in(const struct report *report, FILE *out)
 		if (report_is_degraded(mirror))
 			fprintf(out, "degraded=%s\n", mirror->uuid);
 		advice_collect(report, mirror, &list);
-		for (const struct advice *advice = list.at; advice < list.at + list.count; advice++)
-			fprintf(out, "\nadvice=%s\nis_critical=%d\ntext=%s\nremedy=%s\n",
-				mirror->name, advice->is_critical, advice->text, advice->remedy);
+		for (uint32_t k = 0; k < list.count; k++) {
+			fprintf(out, "\nadvised=%s\n", mirror->name);
+			look_advice(out, &list.at[k]);
+		}
 		fputc('\n', out);
 	}
 }
@@ -53,9 +60,10 @@ int look_witness(FILE *out)
 void check_witness(struct judge *j)
 {
 	if (!fact_is_got(j->facts, SOURCE_WITNESS))
-		judge_warning(j, "this node cannot record which legs are current, so activation "
-			      "with an array missing may be refused: %s\nmake " CM_STATE_DIR " a "
-			      "writable directory on a persistent local disk",
-			      j->facts->of[SOURCE_WITNESS].why);
+		judge_raise(j, FINDING_WITNESS,
+			    "this node cannot record which legs are current, so activation with an "
+			    "array missing may be refused: %s\nmake " CM_STATE_DIR " a writable "
+			    "directory on a persistent local disk",
+			    j->facts->of[SOURCE_WITNESS].why);
 	judge_ok(j, CM_STATE_DIR " is writable and persistent");
 }

@@ -22,27 +22,33 @@ void check_lvm_conf(struct judge *j)
 	const struct fact *fact = &j->facts->of[SOURCE_LVM_CONF];
 
 	if (fact->state != FACT_GOT) {
-		judge_problem(j, "cannot read the LVM configuration: %s\nlvmconfig --validate",
-			      fact->why);
+		judge_raise(j, FINDING_LVM_CONF,
+			    "cannot read the LVM configuration: %s\nlvmconfig --validate",
+			    fact->why);
 		return;
 	}
 	if (conf_is(j, "use_lvmlockd", "0") && !judge_is_alone(j))
-		judge_problem(j, "global/use_lvmlockd is 0: lvm knows no shared VGs\nset it to 1 "
-			      "on every node");
+		judge_raise(j, FINDING_LVM_CONF,
+			    "global/use_lvmlockd is 0: lvm knows no shared VGs\nset it to 1 on "
+			    "every node");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(crippling); i++)
 		if (conf_is(j, crippling[i].key, crippling[i].bad))
-			judge_problem(j, "global/%s is %s: mirrors cannot be created or "
-				      "repaired\nset it to %s", crippling[i].key, crippling[i].bad,
-				      crippling[i].good);
+			judge_raise(j, FINDING_LVM_CONF,
+				    "global/%s is %s: mirrors cannot be created or repaired\nset "
+				    "it to %s", crippling[i].key, crippling[i].bad,
+				    crippling[i].good);
 	if (conf_is(j, "locking_type", "3"))
-		judge_warning(j, "global/locking_type = 3 is an LVM 2.02 setting, and locks "
-			      "nothing in the cluster\nremove it; lvmlockd does that now");
+		judge_raise_for(j, FINDING_LVM_SETTING, "locking_type",
+				"global/locking_type = 3 is an LVM 2.02 setting, and locks nothing "
+				"in the cluster\nremove it; lvmlockd does that now");
 	if (conf_is(j, "monitoring", "0"))
-		judge_warning(j, "activation/monitoring is 0: when a disk dies, a repair requires "
-			      "manual action\nset it to 1");
+		judge_raise_for(j, FINDING_LVM_SETTING, "monitoring",
+				"activation/monitoring is 0: when a disk dies, a repair requires "
+				"manual action\nset it to 1");
 	if (conf_is(j, "scan_lvs", "1") && conf_is(j, "ignore_lvm_mirrors", "0"))
-		judge_warning(j, "LVM scans mirrors for labels, and hangs on one that needs "
-			      "repair\nset devices/ignore_lvm_mirrors to 1");
+		judge_raise_for(j, FINDING_LVM_SETTING, "ignore_lvm_mirrors",
+				"LVM scans mirrors for labels, and hangs on one that needs repair\n"
+				"set devices/ignore_lvm_mirrors to 1");
 	judge_ok(j, "%s", *fact_get(j->facts, SOURCE_LVM_CONF, "volume_list") ?
 		 "activation/volume_list limits what is active here" : "no setting prevents "
 								       "activation or repair");
@@ -58,19 +64,23 @@ static void lockspace_judge(struct judge *j, const char *vg)
 	(void)snprintf(in_kernel, sizeof(in_kernel), "lvm_%s", vg);
 	if ((!lockspace || object_number(lockspace, "create_fail")) &&
 	    fact_find(j->facts, SOURCE_LOCKSPACES, "lockspace", in_kernel))
-		judge_problem(j, "the locks of VG %s belong to an lvmlockd that has ended\nstop "
-			      "what uses its LVs here, and reboot this node", vg);
+		judge_raise(j, FINDING_LOCKS_LOST,
+			    "the locks of VG %s belong to an lvmlockd that has ended\nstop what "
+			    "uses its LVs here, and reboot this node", vg);
 	/* One that has stopped stays on the list for a while. */
 	else if (!lockspace || object_number(lockspace, "create_fail") ||
 		 object_number(lockspace, "thread_stop") || object_number(lockspace, "thread_done"))
-		judge_problem(j, "the locks of VG %s are not started: no mirror of it can be "
-			      "activated on all nodes\nvgchange --lockstart %s", vg, vg);
+		judge_raise(j, FINDING_VG_UNLOCKED,
+			    "the locks of VG %s are not started: no mirror of it can be activated "
+			    "on all nodes\nvgchange --lockstart %s", vg, vg);
 	else if (object_number(lockspace, "kill_vg") || object_number(lockspace, "drop_vg"))
-		judge_problem(j, "lvmlockd has given up the locks of VG %s\ndeactivate its LVs "
-			      "here; lvmlockctl --drop %s; vgchange --lockstart %s", vg, vg, vg);
+		judge_raise(j, FINDING_LOCKS_LOST,
+			    "lvmlockd has given up the locks of VG %s\ndeactivate its LVs here; "
+			    "lvmlockctl --drop %s; vgchange --lockstart %s", vg, vg, vg);
 	else if (!object_number(lockspace, "create_done"))
-		judge_warning(j, "the locks of VG %s are still being started\nthat waits for "
-			      "quorum and fencing", vg);
+		judge_raise(j, FINDING_LOCKS_BLOCKED,
+			    "the locks of VG %s are still being started\nthat waits for quorum and "
+			    "fencing", vg);
 }
 
 static bool has_crashed(struct judge *j)
@@ -96,8 +106,9 @@ void check_lvmlockd(struct judge *j)
 	if (!judge_needs_cluster(j))
 		return;
 	if (has_crashed(j)) {
-		judge_problem(j, "lvmlockd does not run, and a new one cannot take over its locks\n"
-			      "stop what uses shared LVs here, and reboot this node");
+		judge_raise(j, FINDING_DAEMON_DOWN,
+			    "lvmlockd does not run, and a new one cannot take over its locks\nstop "
+			    "what uses shared LVs here, and reboot this node");
 		return;
 	}
 	if (!judge_daemon(j, &lvmlockd))
@@ -141,18 +152,21 @@ static bool vg_judge(struct judge *j, const struct object *vg)
 	const char *its = strchr(object_get(vg, "LVM2_VG_LOCK_ARGS"), ':');	/* "1.0.0:NAME" */
 
 	if (!strcmp(type, "sanlock"))
-		judge_warning(j, "VG %s has sanlock locks, and can have no clustered mirror\nfor "
-			      "these: vgchange --locktype none %s; vgchange --locktype dlm %s",
-			      name, name, name);
+		judge_raise_for(j, FINDING_SANLOCK, name,
+				"VG %s has sanlock locks, and can have no clustered mirror\nfor "
+				"these: vgchange --locktype none %s; vgchange --locktype dlm %s",
+				name, name, name);
 	if (strcmp(type, "dlm"))
 		return false;
 	if (its && *ours && strcmp(its + 1, ours))
-		judge_problem(j, "VG %s belongs to cluster %s, but this is %s\nto move it here: "
-			      "lvmlockd(8), \"Changing dlm cluster name\"", name, its + 1, ours);
+		judge_raise(j, FINDING_VG_FOREIGN,
+			    "VG %s belongs to cluster %s, but this is %s\nto move it here: "
+			    "lvmlockd(8), \"Changing dlm cluster name\"", name, its + 1, ours);
 	if (object_number(vg, "LVM2_VG_MISSING_PV_COUNT") && !view_explains_missing(j))
-		judge_problem(j, "this node does not see %s of the disks of VG %s\n" DISKS_CURE
-			      "; if permanently lost: lvconvert --repair, vgreduce --removemissing",
-			      object_get(vg, "LVM2_VG_MISSING_PV_COUNT"), name);
+		judge_raise(j, FINDING_PV_MISSING,
+			    "this node does not see %s of the disks of VG %s\n" DISKS_CURE "; if "
+			    "permanently lost: lvconvert --repair, vgreduce --removemissing",
+			    object_get(vg, "LVM2_VG_MISSING_PV_COUNT"), name);
 	return true;
 }
 
@@ -164,9 +178,10 @@ void check_vgs(struct judge *j)
 	if (!judge_needs(j, SOURCE_LVM_CONF, "lvm"))
 		return;
 	if (j->facts->of[SOURCE_VGS].state == FACT_STUCK) {
-		judge_problem(j, "lvm gets no answer from a disk\nfind the path that hangs (dmesg, "
-			      "multipath -ll), or a device on one that is suspended (dmsetup info "
-			      "-c)");
+		judge_raise(j, FINDING_PV_HUNG,
+			    "lvm gets no answer from a disk\nfind the path that hangs (dmesg, "
+			    "multipath -ll), or a device on one that is suspended (dmsetup info "
+			    "-c)");
 		return;
 	}
 	if (!judge_wants(j, SOURCE_VGS, "the volume groups"))
@@ -177,17 +192,19 @@ void check_vgs(struct judge *j)
 	FACT_EACH(info, j->facts, SOURCE_LVMLOCKD, "info") {
 		name = object_get(info, "vg_name");
 		if (*name && !fact_find(j->facts, SOURCE_VGS, "LVM2_VG_NAME", name))
-			judge_problem(j, "this node sees none of the disks of VG %s\n" DISKS_CURE,
-				      name);
+			judge_raise(j, FINDING_PV_MISSING,
+				    "this node sees none of the disks of VG %s\n" DISKS_CURE, name);
 	}
 	FACT_EACH(lv, j->facts, SOURCE_HALF_MADE, "LVM2_LV_FULL_NAME")
-		judge_warning(j, "%s is incomplete (tag " MIR_TAG_NEW "), and is not activated\nif "
-			      "no command is running: repeat an interrupted lvchange --resync; "
-			      "after an interrupted lvcreate, run "
-			      "lvremove", object_get(lv, "LVM2_LV_FULL_NAME"));
+		judge_raise(j, FINDING_LV_INCOMPLETE,
+			    "%s is incomplete (tag " MIR_TAG_NEW "), and is not activated\nif no "
+			    "command is running: repeat an interrupted lvchange --resync; after an "
+			    "interrupted lvcreate, run lvremove",
+			    object_get(lv, "LVM2_LV_FULL_NAME"));
 	if (!shared.count && j->findings->count == j->first && !judge_is_alone(j))
-		judge_warning(j, "this node sees no shared VG\nvgcreate --shared; if there are "
-			      "disks with one, " DISKS_CURE);
+		judge_raise(j, FINDING_NO_VG,
+			    "this node sees no shared VG\nvgcreate --shared; if there are disks "
+			    "with one, " DISKS_CURE);
 	judge_ok(j, "shared: %s", shared.count ? shared.text : "none");
 }
 
@@ -207,12 +224,13 @@ void check_commands(struct judge *j)
 		first = first ? first : command;
 	}
 	if (first)
-		judge_warning(j, "%s in PATH is %s%s%s\nput " CM_SBIN_DIR " first in PATH, and "
-			      "type hash -r; if they are plain LVM there too, reinstall "
-			      "cmirror", object_get(first, "command"),
-			      *object_get(first, "path") ? "not ours: " : "not found",
-			      object_get(first, "path"),
-			      others.count > 1 ? "; so are related commands" : "");
+		judge_raise(j, FINDING_PLAIN_COMMANDS,
+			    "%s in PATH is %s%s%s\nput " CM_SBIN_DIR " first in PATH, and type "
+			    "hash -r; if they are plain LVM there too, reinstall cmirror",
+			    object_get(first, "command"),
+			    *object_get(first, "path") ? "not ours: " : "not found",
+			    object_get(first, "path"),
+			    others.count > 1 ? "; so are related commands" : "");
 	judge_ok(j, "%s and the related commands are those of "
 		 "cmirror", fact_get(j->facts, SOURCE_COMMANDS, "path"));
 }

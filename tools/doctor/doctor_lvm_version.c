@@ -21,19 +21,19 @@ void check_lvm_version(struct judge *j)
 {
 	const char *text = fact_get(j->facts, SOURCE_LVM_VERSION, "LVM version");
 	uint32_t version = lvm_version_parse(text);
-	int len = (int)strcspn(text, "( ");
-	char losses[FINDING_BYTES];
+	char losses[FINDING_BYTES], number[33];
 
 	/* The lvm.conf check reports an lvm that does not run at all. */
 	if (!*text && (!judge_needs(j, SOURCE_LVM_CONF, "lvm") ||
 		       !judge_wants(j, SOURCE_LVM_VERSION, "lvm version")))
 		return;
 	list_losses(version, losses, sizeof(losses));
-	len = len < 32 ? len : 32;
+	(void)snprintf(number, sizeof(number), "%.*s", (int)strcspn(text, "( "), text);
 	if (lvm_version_is_tested(version))
-		judge_ok(j, "%.*s is tested%s", len, text, losses);
+		judge_ok(j, "%s is tested%s", number, losses);
 	else
-		judge_warning(j, "LVM %.*s is untested with this release of cmirror%s\nrun "
-			      "cmirror-test before relying on it; the tested versions are "
-			      LVM_VERSIONS_TESTED, len, text, losses);
+		judge_raise_for(j, FINDING_LVM_UNTESTED, number,
+				"LVM %s is untested with this release of cmirror%s\nrun "
+				"cmirror-test before relying on it; the tested versions are "
+				LVM_VERSIONS_TESTED, number, losses);
 }

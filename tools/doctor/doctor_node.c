@@ -22,19 +22,23 @@ static void daemon_judge(struct judge *j, const struct daemon *daemon)
 	const char *warning = node ? object_get(node, "warning") : "";	/* not a mirror's */
 
 	if (fact_is(j->facts, daemon->source, "provider", "local") && !judge_is_alone(j))
-		judge_problem(j, "%s runs without the cluster\ndeactivate the mirrors here, and "
-			      "start it again, without --cluster local", daemon->name);
+		judge_raise(j, FINDING_DAEMON_LOCAL,
+			    "%s runs without the cluster\ndeactivate the mirrors here, and start "
+			    "it again, without --cluster local", daemon->name);
 	/* Without quorum that is all it says, and is said above. */
 	if (*warning && (fact_is(j->facts, daemon->source, "quorate", "1") ||
 			 !fact_is(j->facts, SOURCE_QUORUM, "Quorate", "No")))
-		judge_problem(j, "%s\nno mirror is activated meanwhile; more in journalctl -u %s",
-			      warning, daemon->unit);
+		judge_raise(j, FINDING_ACTIVATION_BLOCKED,
+			    "%s\nno mirror is activated meanwhile; more in journalctl -u %s",
+			    warning, daemon->unit);
 	if (strcmp(version, CM_VERSION))
-		judge_warning(j, "%s runs, and " CM_VERSION " is installed\nsystemctl restart %s; "
-			      "mirrors stay active", version, daemon->unit);
+		judge_raise(j, FINDING_RESTART_PENDING,
+			    "%s runs, and " CM_VERSION " is installed\nsystemctl restart %s; "
+			    "mirrors stay active", version, daemon->unit);
 	else if (process && object_number(process, "is_replaced"))
-		judge_warning(j, "its program was replaced after it had started\nsystemctl restart "
-			      "%s; mirrors stay active", daemon->unit);
+		judge_raise(j, FINDING_RESTART_PENDING,
+			    "its program was replaced after it had started\nsystemctl restart %s; "
+			    "mirrors stay active", daemon->unit);
 }
 
 void check_cmirrord(struct judge *j)
@@ -48,8 +52,9 @@ void check_cmirrord(struct judge *j)
 		return;
 	daemon_judge(j, &cmirrord);
 	if (fact_is_got(j->facts, SOURCE_PROCESSES) && !judge_process(j, "cm-holder"))
-		judge_warning(j, "cm-holder does not run: if cmirrord dies now, requests from "
-			      "dm-log-userspace fail\nif that lasts: journalctl -u cmirrord");
+		judge_raise(j, FINDING_HOLDER_DOWN,
+			    "cm-holder does not run: if cmirrord dies now, requests from "
+			    "dm-log-userspace fail\nif that lasts: journalctl -u cmirrord");
 	judge_ok(j, "runs as node %s (%s)", fact_get(j->facts, SOURCE_CMIRRORD, "nodeid"),
 		 fact_get(j->facts, SOURCE_CMIRRORD, "node_name"));
 }
@@ -101,9 +106,9 @@ static void unloaded_judge(struct judge *j)
 	if (is_installed && !is_wanted && !judge_process(j, "cmirrord"))
 		judge_skip(j, "installed; it is loaded when cmirrord starts");
 	else if (is_wanted || !has_stock)
-		judge_problem(j, "%s\n%s", text, cure);
+		judge_raise(j, FINDING_MODULE_REQUIRED, "%s\n%s", text, cure);
 	else
-		judge_finding(j, absence_of(j), NULL, text, cure);
+		judge_raise(j, absence_of(j), "%s\n%s", text, cure);
 }
 
 static void users_judge(struct judge *j)
@@ -138,14 +143,15 @@ void check_module(struct judge *j)
 		return;
 	}
 	if (j->facts->of[SOURCE_MODULE].state == FACT_FAILED)
-		judge_warning(j, "loaded, but not installed: the next boot is without it\n"
-			      MODULE_INSTALL);
+		judge_raise(j, FINDING_MODULE_MISSING,
+			    "loaded, but not installed: the next boot is without it\n"
+			    MODULE_INSTALL);
 	else if (strcmp(loaded, CM_VERSION))
-		judge_warning(j, "%s is loaded, but the programs are "
-			      "version " CM_VERSION "\n%sreboot, "
-			      "or reload it while no mirror is active here", loaded,
-			      fact_is(j->facts, SOURCE_MODULE, "version", CM_VERSION) ?
-				      "" : MODULE_INSTALL "; ");
+		judge_raise(j, FINDING_RESTART_PENDING,
+			    "%s is loaded, but the programs are version " CM_VERSION "\n%sreboot, "
+			    "or reload it while no mirror is active here", loaded,
+			    fact_is(j->facts, SOURCE_MODULE, "version", CM_VERSION) ? "" :
+			    MODULE_INSTALL "; ");
 	users_judge(j);
 	judge_ok(j, "dm-log-cmirror %s is loaded", loaded);
 }
@@ -169,20 +175,23 @@ void check_memory(struct judge *j)
 	if (!judge_wants(j, SOURCE_PROCESSES, "/proc"))
 		return;
 	if (cmirrord && !is_locked(cmirrord))
-		judge_problem(j, "cmirrord is not locked in memory: it may wait for a write that "
-			      "waits for it\nstart it with CAP_IPC_LOCK and LimitMEMLOCK=infinity");
+		judge_raise(j, FINDING_CMIRRORD_UNLOCKED,
+			    "cmirrord is not locked in memory: it may wait for a write that waits "
+			    "for it\nstart it with CAP_IPC_LOCK and LimitMEMLOCK=infinity");
 	if (cmirrord && strcmp(object_get(cmirrord, "oom"), "-1000"))
-		judge_warning(j, "cmirrord may be killed when memory is low\nstart it with "
-			      "OOMScoreAdjust=-1000");
+		judge_raise(j, FINDING_OOM_UNPROTECTED,
+			    "cmirrord may be killed when memory is low\nstart it with "
+			    "OOMScoreAdjust=-1000");
 	if (corosync && object_number(corosync, "size_kib") &&
 	    !object_number(corosync, "locked_kib"))
-		judge_warning(j, "corosync is not locked in memory: paging can have this node "
-			      "fenced\nstart it with CAP_IPC_LOCK and LimitMEMLOCK=infinity");
+		judge_raise(j, FINDING_COROSYNC_UNLOCKED,
+			    "corosync is not locked in memory: paging can have this node fenced\n"
+			    "start it with CAP_IPC_LOCK and LimitMEMLOCK=infinity");
 	if (*fact_get(j->facts, SOURCE_MACHINE, "available_kib") &&
 	    available_kib < AVAILABLE_MIN_KIB)
-		judge_warning(j, "%" PRIu64 " MiB are available: a repair may run out of "
-			      "memory\nfree some memory",
-			      available_kib >> 10);
+		judge_raise(j, FINDING_MEMORY_LOW,
+			    "%" PRIu64 " MiB are available: a repair may run out of memory\nfree "
+			    "some memory", available_kib >> 10);
 	if (cmirrord)
 		judge_ok(j, "cmirrord has locked its %" PRIu64 " MiB",
 			 object_number(cmirrord, "locked_kib") >> 10);
@@ -197,11 +206,13 @@ void check_run(struct judge *j)
 		judge_skip(j, "the size of /run is unknown");
 	else if (free_kib < RUN_FULL_KIB ||
 		 !fact_number(j->facts, SOURCE_MACHINE, "run_has_inodes"))
-		judge_problem(j, "/run is full: nothing is activated\nfree some of it, but leave "
-			      CM_RUN_DIR " alone");
+		judge_raise(j, FINDING_RUN_FULL,
+			    "/run is full: nothing is activated\nfree some of it, but leave "
+			    CM_RUN_DIR " alone");
 	else if (free_kib < RUN_LOW_KIB)
-		judge_warning(j, "/run has %" PRIu64 " KiB free, and each activation needs some\n"
-			      "free some of it, but leave " CM_RUN_DIR " alone", free_kib);
+		judge_raise(j, FINDING_RUN_LOW,
+			    "/run has %" PRIu64 " KiB free, and each activation needs some\nfree "
+			    "some of it, but leave " CM_RUN_DIR " alone", free_kib);
 	judge_ok(j, "/run has %" PRIu64 " MiB free", free_kib >> 10);
 }
 
@@ -228,13 +239,15 @@ void check_boot(struct judge *j)
 		return;
 	if (unit && fact_is_got(j->facts, SOURCE_CMIRRORD) &&
 	    !strcmp(object_get(unit, "ActiveState"), "inactive"))
-		judge_warning(j, "cmirrord was started by hand: it will not be restarted after a "
-			      "crash\nkill it, then systemctl start cmirrord");
+		judge_raise(j, FINDING_UNIT_BYPASSED,
+			    "cmirrord was started by hand: it will not be restarted after a crash\n"
+			    "kill it, then systemctl start cmirrord");
 	unit = fact_find(j->facts, SOURCE_UNITS, "Id", "dlm.service");
 	if (unit && judge_process(j, "dlm_controld") &&
 	    !strcmp(object_get(unit, "ActiveState"), "failed"))
-		judge_warning(j, "dlm.service has failed, so systemd no longer manages "
-			      "dlm_controld\nreboot this node when you can");
+		judge_raise(j, FINDING_UNIT_FAILED,
+			    "dlm.service has failed, so systemd no longer manages dlm_controld\n"
+			    "reboot this node when you can");
 	if (judge_process(j, "pacemakerd")) {
 		judge_skip(j, "Pacemaker runs, and may be what starts the daemons");
 		return;

@@ -47,11 +47,13 @@ void check_nodes(struct judge *j)
 		if (has_cmirrord && has_clvmd)
 			names_add(&whole, node.name);
 		else if (has_cmirrord || has_clvmd)
-			judge_problem(j, "%s does not run on %s\nstart it there",
-				      has_clvmd ? "cmirrord" : "clvmd", node.name);
+			judge_raise(j, FINDING_DAEMON_DOWN,
+				    "%s does not run on %s\nstart it there",
+				    has_clvmd ? "cmirrord" : "clvmd", node.name);
 		else
-			judge_warning(j, "neither cmirrord nor clvmd runs on %s\nstart them there, "
-				      "unless that node only provides a vote", node.name);
+			judge_raise_for(j, FINDING_NO_DAEMONS, node.id,
+					"neither cmirrord nor clvmd runs on %s\nstart them there, "
+					"unless that node only provides a vote", node.name);
 	}
 	judge_ok(j, "cmirrord and clvmd run on %s", whole.text);
 }
@@ -79,10 +81,11 @@ static void protocols_judge(struct judge *j)
 		uint64_t its = object_number(peer, "protocol_max");
 
 		if (its && its != ours)
-			judge_warning(j, "cmirrord on %s runs %s release: protocol %u, here "
-				      "%u\nfinish the update; new features are off until then",
-				      object_get(peer, "name"), its < ours ? "an older" : "a newer",
-				      (unsigned int)its, (unsigned int)ours);
+			judge_raise(j, FINDING_RELEASES_DIFFER,
+				    "cmirrord on %s runs %s release: protocol %u, here %u\nfinish "
+				    "the update; new features are off until then",
+				    object_get(peer, "name"), its < ours ? "an older" : "a newer",
+				    (unsigned int)its, (unsigned int)ours);
 	}
 }
 
@@ -97,11 +100,11 @@ void check_versions(struct judge *j)
 		if (!strcmp(about(peer, "release", release), CM_VERSION))
 			names_add(&same, object_get(peer, "name"));
 		else if (peer != own_peer(j))
-			judge_warning(j, "%s runs %s, and here " CM_VERSION " is installed\n"
-				      "install the same on all nodes, and restart cmirrord and "
-				      "clvmd", object_get(peer, "name"),
-				      *release ? release : "a release too old to report its "
-							   "version");
+			judge_raise(j, FINDING_RELEASES_DIFFER,
+				    "%s runs %s, and here " CM_VERSION " is installed\ninstall the "
+				    "same on all nodes, and restart cmirrord and clvmd",
+				    object_get(peer, "name"),
+				    *release ? release : "a release too old to report its version");
 	}
 	protocols_judge(j);
 	if (same.count)
@@ -116,32 +119,34 @@ static void values_judge(struct judge *j, const char *words)
 	char value[WORD_BYTES];
 
 	if (*word_get(words, "allow_no_fencing", value) == '1')
-		judge_warning(j, "allow_no_fencing is 1: nothing keeps mirrors from running "
-			      "without fencing\nremove it, on all nodes, once fencing works");
+		judge_raise_for(j, FINDING_RISKY_SETTING, "allow_no_fencing",
+				"allow_no_fencing is 1: nothing keeps mirrors from running without "
+				"fencing\nremove it, on all nodes, once fencing works");
 	if (!strcmp(word_get(words, "self_fence", value), "log"))
-		judge_warning(j, "self_fence is \"log\": a node that was cut off stays up and "
-			      "hangs\nremove it, unless an operator is always on call");
+		judge_raise_for(j, FINDING_RISKY_SETTING, "self_fence",
+				"self_fence is \"log\": a node that was cut off stays up and "
+				"hangs\nremove it, unless an operator is always on call");
 	if (!strcmp(word_get(words, "daemon_return_timeout", value), "0"))
-		judge_warning(j, "daemon_return_timeout is 0: a node without cmirrord holds up "
-			      "recovery indefinitely\nremove it");
+		judge_raise_for(j, FINDING_RISKY_SETTING, "daemon_return_timeout",
+				"daemon_return_timeout is 0: a node without cmirrord holds up "
+				"recovery indefinitely\nremove it");
 	if (!strcmp(word_get(words, "repair_delay", value), "0"))
-		judge_warning(j, "repair_delay is 0: after a disk failure, a mirror that cannot "
-			      "run degraded waits for a manual repair\nremove the setting, unless "
-			      "that is intended");
+		judge_raise_for(j, FINDING_RISKY_SETTING, "repair_delay",
+				"repair_delay is 0: after a disk failure, a mirror that cannot run "
+				"degraded waits for a manual repair\nremove the setting, unless "
+				"that is intended");
 }
 
 static void setting_judge(struct judge *j, const char *key, const char *ours)
 {
 	enum finding_id id = setting_finding(key);
-	char its[WORD_BYTES], text[FINDING_BYTES];
+	char its[WORD_BYTES];
 
-	FACT_EACH(peer, j->facts, SOURCE_PEERS, "peer") {
-		if (peer == own_peer(j) || !*about(peer, key, its) || !strcmp(ours, its))
-			continue;
-		(void)snprintf(text, sizeof(text), "%s is %s on %.100s, and %s here", key, its,
-			       object_get(peer, "name"), ours);
-		judge_finding(j, id, key, text, finding_advice(id, NULL, key).text);
-	}
+	FACT_EACH(peer, j->facts, SOURCE_PEERS, "peer")
+		if (peer != own_peer(j) && *about(peer, key, its) && strcmp(ours, its) != 0)
+			judge_raise_for(j, id, key, "%s is %s on %.100s, and %s here\n%s", key, its,
+					object_get(peer, "name"), ours,
+					finding_advice(id, NULL, key).text);
 }
 
 static void others_judge(struct judge *j, const char *words)
@@ -159,9 +164,9 @@ void check_conf(struct judge *j)
 	struct names stale = { .count = 0 };
 
 	if (j->facts->of[SOURCE_CONF].state == FACT_FAILED) {
-		judge_problem(j, "%s\ncorrect the file: cmirrord cannot start with it, even after "
-			      "a crash",
-			      j->facts->of[SOURCE_CONF].why);
+		judge_raise(j, FINDING_CONF_UNUSABLE,
+			    "%s\ncorrect the file: cmirrord cannot start with it, even after a "
+			    "crash", j->facts->of[SOURCE_CONF].why);
 		return;
 	}
 	if (!judge_wants(j, SOURCE_CONF, CM_CONF_FILE))
@@ -171,8 +176,9 @@ void check_conf(struct judge *j)
 		if (judge_process(j, object_get(newer, "is_newer")))
 			names_add(&stale, object_get(newer, "is_newer"));
 	if (stale.count)
-		judge_warning(j, "changed after the start of %s\nit is read at the start only: "
-			      "restart; mirrors stay active", stale.text);
+		judge_raise(j, FINDING_RESTART_PENDING,
+			    "changed after the start of %s\nit is read at the start only: restart; "
+			    "mirrors stay active", stale.text);
 	others_judge(j, words);
 	judge_ok(j, "good%s",
 		 own_peer(j) && !judge_is_alone(j) ? "; no node is known to differ" : "");
@@ -186,21 +192,23 @@ void check_machine_id(struct judge *j)
 	const struct object *twin;
 
 	if (fact_is(j->facts, SOURCE_MACHINE, "machine_id", "bad"))
-		judge_problem(j, "/etc/machine-id holds no id, and cmirrord does not start without "
-			      "one\nsystemd-machine-id-setup");
+		judge_raise(j, FINDING_MACHINE_ID_MISSING,
+			    "/etc/machine-id holds no id, and cmirrord does not start without one\n"
+			    "systemd-machine-id-setup");
 	if (fact_is(j->facts, SOURCE_MACHINE, "machine_id", "volatile"))
-		judge_warning(j, "/etc/machine-id is in memory: after a crash this node may not be "
-			      "recognized\nmake it persistent: systemd-machine-id-setup --commit");
+		judge_raise(j, FINDING_MACHINE_ID_VOLATILE,
+			    "/etc/machine-id is in memory: after a crash this node may not be "
+			    "recognized\nmake it persistent: systemd-machine-id-setup --commit");
 	FACT_EACH(peer, j->facts, SOURCE_PEERS, "peer") {
 		twin = fact_next(j->facts, SOURCE_PEERS, "peer", peer);
 		while (twin && strcmp(about(peer, "machine", one), about(twin, "machine", other)))
 			twin = fact_next(j->facts, SOURCE_PEERS, "peer", twin);
 		if (twin && *one)
-			judge_warning(j, "%s and %s have the same machine id: a clone can be "
-				      "mistaken for the other's next boot\non one, while no mirror "
-				      "is active there: remove it; systemd-machine-id-setup; "
-				      "reboot",
-				      object_get(peer, "name"), object_get(twin, "name"));
+			judge_raise(j, FINDING_MACHINE_ID_SHARED,
+				    "%s and %s have the same machine id: a clone can be mistaken "
+				    "for the other's next boot\non one, while no mirror is active "
+				    "there: remove it; systemd-machine-id-setup; reboot",
+				    object_get(peer, "name"), object_get(twin, "name"));
 	}
 	if (judge_needs(j, SOURCE_MACHINE, "/etc"))
 		judge_ok(j, "on disk%s",

@@ -66,6 +66,23 @@ static void sum_print(FILE *out, const size_t total[VERDICT_COUNT], const char *
 		problems > 1 ? first : "");
 }
 
+/* Only for a terminal: programs may rely on the lines that they have always got. */
+static void risks_print(const struct screen *screen, const struct findings *findings)
+{
+	const char *front = "\nTo accept what is intended, give its kind to cmirrorctl "
+			    "accept-risk:\n";
+	bool is_named[FINDING_END] = { false };
+
+	for (const struct finding *f = findings->at; f < findings->at + findings->count; f++) {
+		if (!finding_is_risk(f) || f->verdict == VERDICT_OK || is_named[f->id])
+			continue;
+		is_named[f->id] = true;
+		fprintf(screen->out, "%s%*s%-*s%s\n", front, VERDICT_COLUMNS, "", CHECK_COLUMNS,
+			f->check, f->kind);
+		front = "";
+	}
+}
+
 void findings_print(const struct screen *screen, const struct findings *findings)
 {
 	size_t total[VERDICT_COUNT] = { 0 }, of_check[VERDICT_COUNT] = { 0 }, hidden = 0;
@@ -86,6 +103,8 @@ void findings_print(const struct screen *screen, const struct findings *findings
 		memset(of_check, 0, sizeof(of_check));
 		hidden = 0;
 	}
+	if (screen->is_terminal)
+		risks_print(screen, findings);
 	sum_print(screen->out, total, first);
 }
 
@@ -111,6 +130,10 @@ void findings_print_json(FILE *out, const struct findings *findings)
 		member_print(out, ",", "verdict", verdicts[f->verdict].word);
 		member_print(out, ",", "text", f->text);
 		member_print(out, ",", "cure", f->cure);
+		if (*f->kind)
+			member_print(out, ",", "kind", f->kind);
+		if (finding_is_risk(f))
+			member_print(out, ",", "risk", *f->cure ? "open" : "accepted");
 		fputc('}', out);
 	}
 	fprintf(out, "]}\n");

@@ -21,10 +21,11 @@ static void maps_judge(struct judge *j)
 		if (!is_number(map, "retry"))
 			names_add(&unlimited, object_get(map, "map"));
 	if (unlimited.count)
-		judge_warning(j, "multipath queues I/O without a limit on %s: a failed array would "
-			      "hang mirrors and LVM commands\nset no_path_timeout in cmirror.conf "
-			      "and restart clvmd, or run multipathd with a number for "
-			      "no_path_retry", unlimited.text);
+		judge_raise(j, FINDING_MULTIPATH_QUEUES,
+			    "multipath queues I/O without a limit on %s: a failed array would hang "
+			    "mirrors and LVM commands\nset no_path_timeout in cmirror.conf and "
+			    "restart clvmd, or run multipathd with a number for no_path_retry",
+			    unlimited.text);
 }
 
 static bool fails_fast(const struct object *controller)
@@ -47,10 +48,11 @@ static void controllers_judge(struct judge *j)
 			names_add(&slow, name);
 	}
 	if (slow.count)
-		judge_warning(j, "fast_io_fail_tmo is off on %s: a failed array would hang mirrors "
-			      "and LVM commands until ctrl_loss_tmo, despite no_path_timeout\n"
-			      "write the seconds to /sys/class/nvme/NAME/fast_io_fail_tmo, and add "
-			      "a udev rule for later connections", slow.text);
+		judge_raise(j, FINDING_NVME_QUEUES,
+			    "fast_io_fail_tmo is off on %s: a failed array would hang mirrors and "
+			    "LVM commands until ctrl_loss_tmo, despite no_path_timeout\nwrite the "
+			    "seconds to /sys/class/nvme/NAME/fast_io_fail_tmo, and add a udev rule "
+			    "for later connections", slow.text);
 }
 
 void check_queueing(struct judge *j)

@@ -13,8 +13,8 @@ int look_snapshots(FILE *out)
 
 	REPORT_EACH_SNAPSHOT(snapshot, &report) {
 		(void)report_snapshot_advice(snapshot, &advice);
-		fprintf(out, "snapshot=%s\nis_critical=%d\ntext=%s\nremedy=%s\n\n", snapshot->name,
-			advice.is_critical, advice.text, advice.remedy);
+		fprintf(out, "snapshot=%s\n", snapshot->name);
+		look_advice(out, &advice);
 	}
 	report_free(&report);
 	return r != 0;
@@ -29,9 +29,7 @@ void check_snapshots(struct judge *j)
 	FACT_EACH(snapshot, j->facts, SOURCE_SNAPSHOTS, "snapshot") {
 		count++;
 		if (*object_get(snapshot, "text"))
-			judge_say(j, object_number(snapshot, "is_critical") ? VERDICT_PROBLEM :
-				  VERDICT_WARNING, "%s: %s\n%s", object_get(snapshot, "snapshot"),
-				  object_get(snapshot, "text"), object_get(snapshot, "remedy"));
+			judge_relay(j, object_get(snapshot, "snapshot"), snapshot);
 	}
 	if (count)
 		judge_ok(j, "%u active here, valid", count);
