@@ -99,6 +99,28 @@ by_pcs='configured(3) | running(3) | del(.files["/etc/dlm/dlm.conf"]) | .running
 changes "$by_pcs" agent "$pacemaker"
 is 'a cluster from pcs keeps its corosync and DLM' "$(grep -E 'corosync|dlm' <<< "$said")" ''
 like 'and gets the VG' "$steps" '^node-1: vgcreate --shared vg /dev/mapper/a /dev/mapper/b$'
+changes "$by_pcs | del(.running.cmirrord) | .units[].is_active = false" agent "$pacemaker"
+is 'daemons that setup starts are not restarted' "$(grep -oE '(re)?start cmirrord' <<< "$steps")" \
+	'start cmirrord'
+changes "$by_pcs"' | .units.pacemaker.state = (if $n == 2 then "disabled" else "enabled" end)' \
+	agent "$pacemaker"
+like 'Pacemaker has to start with the DLM' "$said" '^Warning: node-2: .*systemctl enable pacemaker'
+
+# asked ANSWER...: the plan that the questions write.
+asked() {
+	rm -f "$SETUP_NODES/cluster.plan"
+	printf '%s\n' "$@" | env -C "$SETUP_NODES" script -qE never /dev/null \
+		-c "$(realpath "$CM_TOP_BUILDDIR")/tools/cmirrorctl setup --dry-run" > /dev/null
+	echo "status $? $(paste -sd'|' "$SETUP_NODES/cluster.plan")"
+}
+nodes "$by_pcs"
+like 'the questions offer no GFS2 under Pacemaker' \
+	"$(asked alpha '' 'node-1 node-2 node-3' '1 3' pacemaker '' 400M '')" \
+	'^status 0 .*fence: pacemaker.vg: vg$'
+nodes
+like 'and heartbeat for two sites' \
+	"$(asked alpha 'east west' node-1 node-2 node-5 1 3 '' '2 4 5' '' '')" \
+	'^status 0 .*luns west: /dev/mapper/b.heartbeat: .*/hb3.vg: vg$'
 
 refuses "$by_pcs" agent '' 'the plan needs "fence: pacemaker"'
 refuses . agent "$pacemaker" 'node-1 does not run Pacemaker'

@@ -121,19 +121,20 @@ static void luns_ask(struct interview *in, const char *question, const char *key
 	text_add(&in->text, "%s: %s\n", key, paths);
 }
 
-static void fencing_ask(struct interview *in, bool has_sites)
+/* Returns false if Pacemaker fences, because it then also mounts the file systems. */
+static bool fencing_ask(struct interview *in, bool has_sites)
 {
-	const char *agent = has_sites ? "heartbeat" :
-			    ask(in, "Fence agent, or heartbeat, or pacemaker", "fence_ipmilan");
+	const char *agent = ask(in, "Fence agent, or heartbeat, or pacemaker",
+				has_sites ? "heartbeat" : "fence_ipmilan");
 	const char *arguments, *password;
 
 	if (!strcmp(agent, "heartbeat")) {
 		luns_ask(in, "Three small LUNs on three arrays for the heartbeat", "heartbeat");
-		return;
+		return true;
 	}
 	if (!strcmp(agent, "pacemaker")) {
 		text_add(&in->text, "fence: pacemaker\n");
-		return;
+		return false;
 	}
 	arguments = ask(in, "Its arguments for all nodes, without the password",
 			strcmp(agent, "fence_ipmilan") ? "" : "lanplus=1 username=admin");
@@ -143,6 +144,7 @@ static void fencing_ask(struct interview *in, bool has_sites)
 	EACH_OF(node, &in->nodes, node)
 		text_add(&in->text, "fence %s: %s\n", node->name, ask(in, text_printf(
 			 "Its arguments for %s, such as ip=ADDRESS", node->name), NULL));
+	return true;
 }
 
 static const char *luns_list(struct interview *in)
@@ -162,6 +164,7 @@ const char *interview_plan(const char **problems)
 {
 	struct interview in = { .text = "" };
 	const char *sites, *size;
+	bool mounts;
 
 	text_add(&in.text, "cluster: %s\n", ask(&in, "Name of the cluster", NULL));
 	sites = ask(&in, "Names of the sites, if there are two", "");
@@ -184,9 +187,9 @@ const char *interview_plan(const char **problems)
 	TEXT_EACH_WORD(site, sites, SEPARATORS)
 		luns_ask(&in, text_printf("Numbers of the LUNs in site %s", site),
 			 key_of("luns", site));
-	fencing_ask(&in, *sites);
+	mounts = fencing_ask(&in, *sites);
 	text_add(&in.text, "vg: %s\n", ask(&in, "Name of the VG", "vg"));
-	size = ask(&in, "Size of a GFS2 file system, if any, such as 100G", "");
+	size = mounts ? ask(&in, "Size of a GFS2 file system, if any, such as 100G", "") : "";
 	if (*size)
 		text_add(&in.text, "gfs2 data: %s %s\n", size,
 			 ask(&in, "Its mount point", "/srv/data"));

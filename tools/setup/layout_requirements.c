@@ -116,6 +116,20 @@ static void fencing_compare(struct layout *layout, const struct layout_node *nod
 			      "on all nodes, and repeat this command", node->name);
 }
 
+/* pcs leaves a cluster disabled by default, but the units that setup enables start corosync. */
+static void pacemaker_boot_check(struct layout *layout)
+{
+	const char *names = NULL;
+
+	EACH_OF(node, layout, node)
+		if (doc_is(doc_get(doc_get(node->facts, "units"), "pacemaker"), "state",
+			   "disabled"))
+			text_join(&names, ", ", node->name);
+	if (names)
+		layout_warn(layout, "%s: after a boot, the DLM would run without Pacemaker, and "
+			    "could not fence: systemctl enable pacemaker", names);
+}
+
 static void heartbeat_check(struct layout *layout)
 {
 	const char *with_softdog = NULL, *running = NULL;
@@ -154,6 +168,8 @@ void layout_requirements_check(struct layout *layout)
 	}
 	if (layout->plan->fencing == FENCING_HEARTBEAT)
 		heartbeat_check(layout);
+	if (layout->plan->fencing == FENCING_PACEMAKER)
+		pacemaker_boot_check(layout);
 	if (layout->plan->agent && plan_site_count(layout->plan))
 		layout_warn(layout, "if the fence device fails with its site, the other site waits "
 			    "for a manual confirmation; heartbeat needs none");

@@ -61,6 +61,12 @@ const char *step_install_command(const char *path, const char *filter, bool is_s
 		"chmod 644 \"$new\"; [ ! -e \"$f\" ] || cp -p --attributes-only \"$f\" \"$new\"; ");
 }
 
+static bool runs_daemons(const struct layout_node *node)
+{
+	return facts_have(node->facts, "running", "cmirrord") ||
+	       doc_flag(doc_get(doc_get(node->facts, "units"), "clvmd"), "is_active");
+}
+
 void step_add_file(struct steps *steps, const struct layout_node *node, const char *path,
 		   const char *text)
 {
@@ -71,7 +77,7 @@ void step_add_file(struct steps *steps, const struct layout_node *node, const ch
 
 	if (text_equal(old, text))
 		return;
-	if (node->is_member && !strcmp(path, CM_CONF_FILE))
+	if (node->is_member && runs_daemons(node) && !strcmp(path, CM_CONF_FILE))
 		command = text_printf("mkdir -pm 700 " CM_RUN_DIR "; touch " RESTART_FLAG "; %s",
 				      command);
 	step_add(steps, (struct step){

@@ -60,6 +60,20 @@ static void agent_check(struct steps *steps, const struct layout_node *node)
 						      "\"fence %s:\"", node->name) });
 }
 
+/* sbd can fence with its watchdog alone, and then has no resource. */
+static void pacemaker_check(struct steps *steps)
+{
+	step_add(steps, (struct step){
+		.hosts = 1, .text = "find a fence device in Pacemaker",
+		.command = "case $(crm_attribute -q -G -n stonith-enabled -d true) in "
+			   "[fFnN0]* | [oO][fF]*) echo 'stonith-enabled is off' >&2; false ;; "
+			   "esac; cibadmin -Q --xpath '//primitive[@class=\"stonith\"] | "
+			   "//nvpair[@name=\"stonith-watchdog-timeout\" and @value!=\"0\" and "
+			   "@value!=\"0s\"]' > /dev/null 2>&1 || "
+			   "{ echo 'none is configured' >&2; false; }",
+		.advice = "configure fencing with pcs or crm" });
+}
+
 struct steps steps_of_checks(const struct layout *layout)
 {
 	const struct plan *plan = layout->plan;
@@ -70,12 +84,7 @@ struct steps steps_of_checks(const struct layout *layout)
 		if (plan->agent)
 			agent_check(&steps, node);
 	if (plan->fencing == FENCING_PACEMAKER)
-		step_add(&steps, (struct step){
-			.hosts = 1, .text = "find a fence device in Pacemaker",
-			.command = "case $(crm_attribute -q -G -n stonith-enabled -d true) in "
-				   "[fFnN0]* | [oO][fF]*) echo 'stonith-enabled is off' >&2; "
-				   "false ;; esac",
-			.advice = "configure fencing with pcs or crm" });
+		pacemaker_check(&steps);
 	if (layout->quorum_address && !layout->reference)
 		step_add(&steps, (struct step){
 			.hosts = HOST_QUORUM_DEVICE, .text = "use the quorum device",
