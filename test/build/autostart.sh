@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # scripts/units/autostart.in with a fake LVM and systemd: a late VG revives a failed
-# lvmlocks.service, which then starts no other VG.
+# lvmlocks.service, which then starts no other VG. The boot undoes no deactivation.
 set -u
 : "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}"
 . "$CM_TOP_SRCDIR/test/lib/tap.sh"
@@ -64,4 +64,15 @@ autostart resume later
 rm -rf dlm/*
 unit_start
 is 'so does a start after a canceled one' "$(names dlm)" 'lvm_late lvm_later lvm_stopped'
+# While the first VG is activated, an administrator deactivates a mirror of the second.
+# shellcheck disable=SC2016 # for the fake to expand
+fake lvs 'for vg; do :; done; echo "$vg 1 lv"'
+# shellcheck disable=SC2016 # likewise
+fake lvchange 'echo "$2" >> activated; echo "exclude LVM-${2%/*}1" >> "run/autostart/${2%/*}"
+	[ "$2" != late/lv ] || echo exclude LVM-later1 >> run/autostart/later'
+fake findmnt :
+chmod +x bin/*
+autostart request
+ok 'the mirrors are activated' autostart mirrors
+is 'but not one that was deactivated meanwhile' "$(xargs < activated)" 'late/lv stopped/lv'
 tap_done

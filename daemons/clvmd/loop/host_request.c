@@ -114,6 +114,8 @@ uint64_t request_id_next(struct host *h)
 
 static uint64_t timeout_ms(const char *text)
 {
+	if (text && !strncmp(text, "vg-starting ", 12))
+		return VG_STARTING_S * 1000ULL;
 	if (!text || strncmp(text, "checkpoint-", 11) != 0)
 		return TIMEOUT_MS;
 	return (strstr(text, " 0:0") ? CHECKPOINT_ASK_S : CHECKPOINT_TELL_S) * 1000ULL;

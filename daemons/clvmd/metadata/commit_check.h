@@ -32,6 +32,7 @@ int commit_check_scan(const struct work *w, struct metadata_view *view,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 
 extern const struct work_ops work_checkpoint_ops;
+#define CHECKPOINT_LOCK_S 20U	/* how long it waits for the VG lock */
 /* cmlvm and cmirrorctl start these themselves. */
 extern const struct work_ops work_commit_check_ops, work_force_metadata_ops, work_lv_devices_ops;
 extern const struct work_ops work_rollback_ops, work_unlocked_rollback_ops;

@@ -14,7 +14,6 @@
 #include "lib/metadata/transaction.h"
 #include "lib/metadata/vgtext_write.h"
 
-#define LOCK_WAIT_S 20U
 /* After its last checkpoint. Small, because commit_check_supersede() closes a gap one by one. */
 #define UNDONE_COMMITS 32U
 
@@ -66,7 +65,7 @@ static int checkpoint_prepare(struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = metadata_view_open(&view, w->vg, w->pvs, err);
 	if (!r && !view.lacks_pv) {
-		r = transaction_begin(w->vg, w->words, LOCK_WAIT_S, err) ?:
+		r = transaction_begin(w->vg, w->words, CHECKPOINT_LOCK_S, err) ?:
 		    texts_commit(&view, w->pvs, err);
 		transaction_end();
 	}

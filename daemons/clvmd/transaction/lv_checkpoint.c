@@ -11,18 +11,21 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
+#include "base/clock.h"
 #include "base/hash.h"
 #include "daemons/clvmd/metadata/checkpoint_peers.h"
+#include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "lib/activate/activate.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/device/io_counts.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/mirror/extent_map.h"
 #include "lib/mirror/rollback.h"
 
-#define CHECKPOINT_S	25	/* for the VG lock, and the commits */
-#define MARKS_S		40
+#define CHECKPOINT_S	(CHECKPOINT_LOCK_S + 5)
+#define MARKS_S		(40 + CHECKPOINT_ASK_S)
 
 struct spread {
 	dev_t first;
@@ -122,6 +125,7 @@ void lv_checkpoint_write(const struct record *record)
 	char vg[sizeof(record->vg) + 8], lock_args[sizeof(record->vg_lock_args) + 8];
 	const char *const argv[] = { "clvmd", "--worker", "checkpoint", vg, lock_args, NULL };
 	struct cover cover = { record->vg, covered_open(record->vg, "we") };
+	uint64_t slow_ms = cm_clock_ms() + CHECKPOINT_LOCK_S * 1000ULL;
 	struct cm_errmsg err;
 	int r;
 
@@ -132,8 +136,8 @@ void lv_checkpoint_write(const struct record *record)
 	(void)snprintf(vg, sizeof(vg), "vg=%s", record->vg);
 	(void)snprintf(lock_args, sizeof(lock_args), "words=%s", record->vg_lock_args);
 	r = lvm_cmd_run_at("/proc/self/exe", (char *const *)argv, CHECKPOINT_S, NULL, &err);
-	/* The next deactivation tries again, unless a hung PV would delay each of them. */
-	cover.file = r && r != -ETIMEDOUT ? covered_open(record->vg, "we") : NULL;
+	/* The next deactivation tries again, unless a hung PV or lock would delay each of them. */
+	cover.file = r && cm_clock_ms() < slow_ms ? covered_open(record->vg, "we") : NULL;
 	if (cover.file)
 		(void)fclose(cover.file);
 	if (r)

@@ -16,6 +16,7 @@
 
 #include "base/file.h"
 #include "daemons/clvmd/worker/marks.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/metadata_search.h"
@@ -24,7 +25,7 @@
 
 #define PENDING_DIR		CM_RUN_DIR "/marks"
 #define COMMAND_S		600	/* from its check to its commit */
-#define DEACTIVATION_TIMEOUT_S	20
+#define DEACTIVATION_TIMEOUT_S	(20 + CHECKPOINT_ASK_S)
 
 static uint32_t legs_added(const struct cml_legs_status *status)
 {

@@ -177,12 +177,13 @@ static bool has_leftover_devices(const struct vg_lv *lv)
 	return false;
 }
 
-/* A release that does not know the request starts nothing late. */
+/* An older release starts nothing late, and a silent node would only fail the operation. */
 static void starting_line(void *is_starting, const char *key, const char *value)
 {
 	long code = strcmp(key, "code") ? 0 : strtol(value, NULL, 10);
 
-	*(bool *)is_starting |= code && code != -EOPNOTSUPP && code != CM_E_CLU_VERSION;
+	*(bool *)is_starting |= code && code != -EOPNOTSUPP && code != CM_E_CLU_VERSION &&
+				code != -ETIMEDOUT;
 }
 
 /* A node whose storage is late has yet to activate the mirrors, unless an operation stops it. */
@@ -195,9 +196,11 @@ static bool is_starting_anywhere(const char *vg)
 	if (strcmp(vg, asked_vg) != 0) {
 		(void)snprintf(asked_vg, sizeof(asked_vg), "%s", vg);
 		is_starting = false;
-		if (cluster_request(TIMEOUT_S, starting_line, &is_starting, &ignored,
+		if (cluster_request(VG_STARTING_S + 2, starting_line, &is_starting, &ignored,
 				    "vg-starting %s", vg))
 			is_starting = true;
+		if (cluster.is_read)	/* a start may have ended since */
+			memset(&cluster, 0, sizeof(cluster));
 	}
 	return is_starting;
 }
@@ -207,9 +210,9 @@ bool activity_is_off(const struct vg_lv *lv, enum clvmd_scope scope)
 	const struct known_mirror *m;
 
 	if (lv->is_active_here || lv->has_snapshots || !*lv->dm_uuid ||
-	    autostart_is_pending(lv->vg) || !cluster_read())
+	    autostart_is_pending(lv->vg) || (scope == CLVMD_ALL && is_starting_anywhere(lv->vg)) ||
+	    !cluster_read())
 		return false;
 	m = mirror_find(lv->dm_uuid, false);
-	return cluster.is_settled && (!m || !m->clvmd_count) && !has_leftover_devices(lv) &&
-	       (scope != CLVMD_ALL || !is_starting_anywhere(lv->vg));
+	return cluster.is_settled && (!m || !m->clvmd_count) && !has_leftover_devices(lv);
 }
