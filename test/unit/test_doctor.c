@@ -744,6 +744,8 @@ static void test_kinds(void)
 	ANSWERS(HEALTH, 0, "problem=later\nkind=later\nseverity=critical\ntext=x\nadvice=y");
 	prints(1, "\"problem\",\"text\":\"x\",\"cure\":\"y\",\"kind\":\"later\"}",
 	       "and of a later release's");
+	ANSWERS(HEALTH, 0, "problem=later\nkind=later\nseverity=critical\ntext=x");
+	finds("!health", "x -> see cmirrorctl cluster");
 	EDIT(LVM_CONF, "locking_type=1", "locking_type=3");
 	EDIT(LVM_CONF, "monitoring=1", "monitoring=0");
 	EDIT(MACHINE, "=200000", "=60");

@@ -195,12 +195,14 @@ void judge_own_finding(void *j, enum finding_id id, const char *text, const char
 void judge_relay(struct judge *j, const char *name, const struct object *entry)
 {
 	enum severity severity = severity_of(object_get(entry, "severity"));
+	const char *advice = object_get(entry, "advice");
 	char text[FINDING_BYTES];
 	struct finding *finding;
 
 	(void)snprintf(text, sizeof(text), "%s%s%s", name ?: "", name ? ": " : "",
 		       object_get(entry, "text"));
-	finding = finding_add(j, verdict_of(severity), text, object_get(entry, "advice"));
+	finding = finding_add(j, verdict_of(severity), text,
+			      *advice ? advice : "see cmirrorctl cluster");
 	if (finding)
 		text_set(finding->kind, sizeof(finding->kind), object_get(entry, "kind"));
 }
