@@ -31,11 +31,16 @@ view_is() {
 view_polled() { view_is "$@" || { sleep 1; false; }; }
 view_wait() { wait_for "${4:-40}" "$2 = $3 on node $1" view_polled "${@:1:3}"; }
 
-# view_says NODE STATUS PATTERN ARGUMENTS...: cmirrorctl ends so within 3 s. Sets view_text.
+# view_says NODE STATUS PATTERN ARGUMENTS...: cmirrorctl ends so within 3 s. Sets view_text. The
+# view does not wait for a busy node, so the time that a busy host adds goes into asking again.
 view_says() {
-	local status=0
-	view_text=$(on "$1" timeout "$(latency_limit 3)" cmirrorctl "${@:4}") || status=$?
-	echo "$view_text"
+	local status last_s=$((SECONDS + $(latency_limit 3) - 3))
+	while :; do
+		status=0
+		view_text=$(on "$1" timeout "$(latency_limit 3)" cmirrorctl "${@:4}") || status=$?
+		echo "$view_text"
+		[[ $view_text == *'too busy to report'* && $SECONDS -lt $last_s ]] || break
+	done
 	[ $status = "$2" ] || die "cmirrorctl ${*:4}: status $status, not $2"
 	has -E "$3" <<< "$view_text"
 }
