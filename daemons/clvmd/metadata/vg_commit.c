@@ -14,19 +14,43 @@
 #include "lib/metadata/metadata_flush.h"
 #include "lib/metadata/metadata_search.h"
 
-int vg_commit_begin(struct metadata_view *view, const struct vgtext_pvs *pvs, enum extent_use use,
-		    unsigned int flags, struct cm_errmsg *err)
+struct commit {
+	const char *vg;
+	enum extent_use use;
+	struct metadata_view *view;	/* NULL: no commit check */
+	unsigned int flags;		/* of that check */
+	const struct vgtext_pvs *pvs;	/* with @view */
+	const char *lvm_text;		/* without @view */
+};
+
+/* The commit check can replace the newest copy. */
+static const char *text_of(const struct commit *commit)
+{
+	if (!commit->view)
+		return commit->lvm_text;
+	return commit->view->newest ? commit->view->newest->text : NULL;
+}
+
+static int steps_begin(const struct commit *commit, struct cm_errmsg *err)
 {
 	int r = 0;
 
-	if (use && view->newest)
-		r = freed_stores_check(view->newest->text, err) ?:
-		    held_pvs_check(view->vg, view->newest->text, use, err);
-	if (!r)
-		r = commit_check_begin(view, flags, err);
-	if (r >= 0 && use && view->newest)
-		free(discards_issue(view->newest->text, view->vg, pvs));
+	if (commit->use && text_of(commit))
+		r = freed_stores_check(text_of(commit), err) ?:
+		    (commit->view ? held_pvs_check : held_pvs_check_scanned)
+			(commit->vg, text_of(commit), commit->use, err);
+	if (!r && commit->view)
+		r = commit_check_begin(commit->view, commit->flags, err);
+	if (r >= 0 && commit->use && text_of(commit))
+		free(discards_issue(text_of(commit), commit->vg, commit->pvs));
 	return r;
+}
+
+int vg_commit_begin(struct metadata_view *view, const struct vgtext_pvs *pvs, enum extent_use use,
+		    unsigned int flags, struct cm_errmsg *err)
+{
+	return steps_begin(&(struct commit){ .vg = view->vg, .use = use, .view = view,
+					     .flags = flags, .pvs = pvs }, err);
 }
 
 /* ---- for another process ---- */
@@ -66,10 +90,8 @@ static int unchecked_begin(struct work *w, struct cm_errmsg *err)
 	int r = work_vg_read_as_command(with_options(w), &text, err);
 
 	if (!r)
-		r = freed_stores_check(text, err) ?:
-		    held_pvs_check_scanned(w->vg, text, command.plan.use, err);
-	if (!r)
-		free(discards_issue(text, w->vg, NULL));
+		r = steps_begin(&(struct commit){ .vg = w->vg, .use = command.plan.use,
+						  .lvm_text = text }, err);
 	free(text);
 	return r == -ENOENT ? 0 : r;	/* the command will not find the VG either */
 }
