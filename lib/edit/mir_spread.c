@@ -11,8 +11,8 @@
 #include "base/bits.h"
 #include "lib/edit/mir_edit_int.h"
 #include "lib/metadata/free_extents.h"
-#include "lib/mirror/failure_domain.h"
 #include "lib/mirror/mir_legs.h"
+#include "lib/mirror/pv_place.h"
 
 #define PRESENT_BONUS (1ULL << 48)	/* more than the extents of any domain */
 
@@ -40,21 +40,23 @@ static int pv_add(struct spread *s, const struct dm_config_node *node)
 {
 	const struct log_request *named = &s->request->named;
 	const char *ranges = named->pv_count ? mir_edit_named_ranges(named, node) : "";
-	const char *uuid = dm_config_find_str(node->child, "id", "");
-	const char **tags = mir_src_tags(&s->edit->src, &node, 1);
 	int64_t count = dm_config_find_int64(node->child, "pe_count", 0);
 	struct pv_space *pv = dm_pool_zalloc(s->edit->src.mem, sizeof(*pv)), **end = &s->pvs;
+	struct pv_place place;
 
-	if (!ranges || count <= 0 || !mir_src_has_word(node, "status", "ALLOCATABLE") ||
-	    (!s->request->allows_missing && mir_src_has_word(node, "flags", "MISSING")) ||
-	    (s->request->avoids_log && mir_sub_uses_pv(&s->edit->mir->log, uuid)))
+	if (!pv ||
+	    pv_place_read(&s->edit->src, node, s->edit->mir->tag, s->request->arrays, &place))
+		return -ENOMEM;
+	if (!ranges || count <= 0 || !place.is_allocatable ||
+	    (!s->request->allows_missing && place.is_missing) ||
+	    (s->request->avoids_log && mir_sub_uses_pv(&s->edit->mir->log, place.uuid)))
 		return 0;
-	if (!pv || !tags || bits_alloc(&pv->free, (uint64_t)count))
+	if (bits_alloc(&pv->free, (uint64_t)count))
 		return -ENOMEM;
 	pv->key = node->key;
-	pv->domain = domain_of_pv(s->edit->mir->tag, tags, pv_array(s->request->arrays, uuid));
-	pv->is_missing = mir_src_has_word(node, "flags", "MISSING") ||
-			 strstr(s->request->offline ?: "", uuid);
+	pv->domain = place.array;
+	pv->is_missing = place.is_missing || place.is_offline ||
+			 strstr(s->request->offline ?: "", place.uuid);
 	for (ranges = *ranges ? ranges : ":-"; ranges; ranges = strchr(ranges + 1, ':')) {
 		struct extent_range range = extent_range_parse(ranges + 1, count);
 

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/pv_place.h"
 
 static bool is_marked(const struct dm_config_node *lv)
 {
@@ -46,9 +46,10 @@ static const char *domain_of(const struct vg_model *model, const char *pv_uuid)
 	struct mir_src src = model->src;
 	const struct dm_config_node *pv = mir_src_pv(&src, pv_uuid);
 	const char **vg_tags = mir_src_tags(&src, &src.vg, 1);
-	const char **tags = pv ? mir_src_tags(&src, &pv, 1) : NULL;
+	struct pv_place place;
 
-	return vg_tags && tags ? domain_of_pv(vg_tags, tags, pv_uuid) : pv_uuid;
+	return pv && vg_tags && !pv_place_read(&src, pv, vg_tags, NULL, &place) ? place.domain :
+										  pv_uuid;
 }
 
 bool offline_pvs_reach(const struct vg_model *model, const char *offline, const char *pv_uuid)

@@ -10,7 +10,7 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/metadata/move.h"
-#include "lib/mirror/failure_domain.h"
+#include "lib/mirror/pv_place.h"
 
 /* What lvcreate chooses by default. */
 #define REGION_SECT	4096U
@@ -69,23 +69,20 @@ static void *named_by(struct dm_hash_table *table, const struct dm_config_value 
 
 static bool pv_add(struct scan *s, const struct dm_config_node *node)
 {
-	const char *uuid = mir_src_join(&s->src, dm_config_find_str(node->child, "id", ""), "");
-	const char *path = mir_src_join(&s->src, dm_config_find_str(node->child, "device", ""), "");
-	const char **tags = mir_src_tags(&s->src, &node, 1), *name;
 	struct scan_pv *pv = dm_pool_zalloc(s->src.mem, sizeof(*pv));
 	struct survey_domain *domain = s->survey.domain;
+	struct pv_place place;
 
-	if (!uuid || !path || !tags || !pv)
+	if (!pv || pv_place_read(&s->src, node, s->survey.tag, NULL, &place))
 		return false;
-	name = domain_of_pv(s->survey.tag, tags, uuid);
-	for (; domain->name && strcmp(domain->name, name) != 0; domain++)
+	for (; domain->name && strcmp(domain->name, place.domain) != 0; domain++)
 		pv->domain++;
 	s->survey.domain_count += !domain->name;
 	s->survey.extent_count += count_of(node, "pe_count");
-	pv->is_allocatable = mir_src_has_word(node, "status", "ALLOCATABLE");
-	domain->name = name;
-	domain->device = name == uuid ? path : NULL;
-	domain->has_missing_pv |= mir_src_has_word(node, "flags", "MISSING");
+	pv->is_allocatable = place.is_allocatable;
+	domain->name = place.domain;
+	domain->device = place.domain == place.uuid ? place.device : NULL;
+	domain->has_missing_pv |= place.is_missing;
 	domain->free_extents += pv->is_allocatable ? count_of(node, "pe_count") : 0;
 	return dm_hash_insert(s->pvs, node->key, pv);
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* test_failure_domain.c - which PV tags are failure domains, and which legs lie in them. */
+#include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/failure_domain.h"
+#include "lib/mirror/pv_place.h"
 #include "test/lib/tap.h"
 
 #define TAGS(...) ((const char *[]){ __VA_ARGS__, NULL })
@@ -39,9 +41,39 @@ static void test_legs(void)
 	IS_STR(domain_of_leg(&mir, &other), "b", "it keeps the domain of its first extent");
 }
 
+static void test_places(void)
+{
+	enum { EAST, BOTH, WEST, ALONE, OTHER, COUNT };
+	struct dm_config_tree *tree = metadata_parse(
+		"pv0 { id=\"a\" status=[\"ALLOCATABLE\"] tags=[\"east\", \"cmirror_offline\"] }\n"
+		"pv1 { id=\"b\" flags=[\"MISSING\"] tags=[\"west\", \"east\"] }\n"
+		"pv2 { id=\"c\" tags=[\"west\", \"ssd\"] }\n"
+		"pv3 { id=\"d\" tags=[\"ssd\"] }\n"
+		"pv4 { id=\"e\" }\n");
+	struct mir_src src = { .mem = tree->mem };
+	struct pv_place pv[COUNT] = { 0 }, *next = pv;
+
+	for (const struct dm_config_node *node = tree->root; node; node = node->sib)
+		OK(!pv_place_read(&src, node, vg_tags, NULL, next++), "a PV is read");
+	OK(pv[EAST].is_allocatable && pv[EAST].is_offline && !pv[EAST].is_missing, "offline");
+	OK(!pv[BOTH].is_allocatable && !pv[BOTH].is_offline && pv[BOTH].is_missing, "missing");
+	IS_STR(pv[WEST].array, "west", "a declared domain is the array");
+	OK(pv[ALONE].domain == pv[ALONE].uuid, "a PV without a domain is its own");
+	OK(!pv_places_are_shared(&pv[EAST], &pv[WEST], vg_tags, true), "two domains");
+	OK(!pv_places_are_shared(&pv[WEST], &pv[ALONE], vg_tags, true), "an unrelated tag");
+	OK(pv_places_are_shared(&pv[BOTH], &pv[EAST], vg_tags, false) &&
+	   pv_places_are_shared(&pv[BOTH], &pv[WEST], vg_tags, false), "a PV in two domains");
+	pv[ALONE].array = pv[OTHER].array = "reported";
+	OK(pv_places_are_shared(&pv[ALONE], &pv[OTHER], vg_tags, true) &&
+	   !pv_places_are_shared(&pv[ALONE], &pv[OTHER], vg_tags, false),
+	   "a reported array counts only on request");
+	dm_config_destroy(tree);
+}
+
 int main(void)
 {
 	test_pvs();
 	test_legs();
+	test_places();
 	return tap_done();
 }

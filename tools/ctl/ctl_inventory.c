@@ -10,9 +10,8 @@
 #include "lib/metadata/free_extents.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/pv_match.h"
-#include "lib/metadata/vgtext.h"
-#include "lib/mirror/failure_domain.h"
 #include "lib/mirror/leg_view.h"
+#include "lib/mirror/pv_place.h"
 #include "lib/mirror/redundancy.h"
 
 static bool lv_uses(const struct dm_config_node *lv, const char *pv_key)
@@ -41,26 +40,20 @@ static int pv_add(struct inventory *inventory, struct mir_src *src,
 		  const struct dm_config_node *node)
 {
 	struct inventory_pv *pv = dm_pool_zalloc(src->mem, sizeof(*pv)), **end = &inventory->pvs;
-	const struct mir_area id = {
-		.pv_uuid = mir_src_join(src, dm_config_find_str(node->child, "id", ""), ""),
-		.pv_device = mir_src_join(src, dm_config_find_str(node->child, "device", ""), ""),
-		.pv_tag = mir_src_tags(src, &node, 1),
-		.is_missing = mir_src_has_word(node, "flags", "MISSING"),
-	};
+	struct pv_place place;
 	struct bits free_map;
 
-	if (!pv || !id.pv_uuid || !id.pv_device || !id.pv_tag)
+	if (!pv || pv_place_read(src, node, inventory->vg_tag, NULL, &place))
 		return -ENOMEM;
-	if (mir_src_has_word(node, "status", "ALLOCATABLE") &&
-	    !mir_src_has_word(node, "tags", VGTEXT_TAG_OFFLINE) &&
-	    !free_extents_map(src, node, &free_map)) {
+	if (place.is_allocatable && !place.is_offline && !free_extents_map(src, node, &free_map)) {
 		pv->free_sect = bits_weight(&free_map) * (inventory->survey.extent_bytes / 512);
 		bits_free(&free_map);
 	}
-	pv->id = id;
+	pv->id = (struct mir_area){ .pv_uuid = place.uuid, .pv_device = place.device,
+				    .pv_tag = place.tags, .is_missing = place.is_missing };
 	pv->vg = src->vg_name;
 	pv->start_sect = (uint64_t)dm_config_find_int64(node->child, "pe_start", 0);
-	pv->domain = domain_of_pv(inventory->vg_tag, id.pv_tag, id.pv_uuid);
+	pv->domain = place.domain;
 	users_find(pv, src, node->key);
 	while (*end)
 		end = &(*end)->next;

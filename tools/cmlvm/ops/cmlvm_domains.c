@@ -6,64 +6,94 @@
 #include <string.h>
 
 #include "lib/mirror/failure_domain.h"
+#include "lib/mirror/pv_place.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
 static struct {
 	char vg[VG_NAME_MAX];
-	struct args declared, pv_name, pv_tags;
+	struct dm_pool *mem;
+	const char **vg_tags;
+	struct args declared;
+	struct pv_place *pv;
+	size_t pv_count;
 	struct pv_arrays *arrays;
 	bool counts_arrays;
 } loaded;
 
+/* Missing PVs all have the same name. */
+#define for_each_named(at, name) \
+	for (const struct pv_place *(at) = loaded.pv; (at) < loaded.pv + loaded.pv_count; (at)++) \
+		if (!strcmp((at)->device, name))
+
+void domains_forget(void)
+{
+	if (loaded.mem)
+		dm_pool_destroy(loaded.mem);
+	args_free(&loaded.declared);
+	free(loaded.pv);
+	free(loaded.arrays);
+	memset(&loaded, 0, sizeof(loaded));
+}
+
+/* Copies what it needs, because the model ends with the next change of the VG. */
+static bool places_read(const struct vg_model *model)
+{
+	struct mir_src src = model->src;
+
+	src.mem = loaded.mem = dm_pool_create("domains", 1024);
+	loaded.vg_tags = src.mem ? mir_src_tags(&src, &src.vg, 1) : NULL;
+	if (!loaded.vg_tags)
+		return false;
+	loaded.pv = cmlvm_alloc(model->pvs->count, sizeof(*loaded.pv));
+	for (const struct dm_config_node *pv = src.pvs->child; pv; pv = pv->sib)
+		if (pv_place_read(&src, pv, loaded.vg_tags, loaded.arrays,
+				  &loaded.pv[loaded.pv_count++]))
+			return false;
+	return true;
+}
+
 const struct args *domains_load(const char *vg, const struct opts *opts)
 {
+	static bool is_freed_at_exit;	/* libdevmapper reports pools that are left */
 	const struct vg_model *model;
 
 	if (!strcmp(loaded.vg, vg))
 		return &loaded.declared;
-	args_free(&loaded.declared);
-	args_free(&loaded.pv_name);
-	args_free(&loaded.pv_tags);
-	free(loaded.arrays);
-	loaded.arrays = NULL;
-	*loaded.vg = '\0';
+	domains_forget();
 	model = metadata_model(vg, opts);
 	if (!model)
 		return NULL;
-	for_each_pv(pv, model) {
-		args_add(&loaded.pv_name, pv->path);
-		args_add(&loaded.pv_tags, vg_model_pv_tags(model, pv));
-	}
-	for (char *rest = strdupa(model->tags); rest;) {
-		const char *domain = domain_declared_by(strsep(&rest, ","));
-
-		if (domain)
-			args_add(&loaded.declared, domain);
-	}
+	is_freed_at_exit = is_freed_at_exit || !atexit(domains_forget);
 	loaded.arrays = pv_arrays_read(model->text, vg);
+	if (!places_read(model)) {
+		(void)fputs("  Out of memory.\n", stderr);
+		domains_forget();
+		return NULL;
+	}
+	for (const char **tag = loaded.vg_tags; *tag; tag++)
+		if (domain_declared_by(*tag))
+			args_add(&loaded.declared, domain_declared_by(*tag));
 	(void)snprintf(loaded.vg, sizeof(loaded.vg), "%s", vg);
 	return &loaded.declared;
 }
 
 bool domains_pv_has_tag(const char *pv, const char *tag)
 {
-	for (size_t i = 0; *tag && i < loaded.pv_name.count; i++)
-		if (!strcmp(loaded.pv_name.word[i], pv) &&
-		    vg_tags_hold(loaded.pv_tags.word[i], tag))
+	for_each_named(place, pv)
+		if (mir_tags_have(place->tags, tag))
 			return true;
 	return false;
 }
 
 bool domains_are_shared(const char *pv, const char *other)
 {
-	for (size_t i = 0; i < loaded.declared.count; i++)
-		if (domains_pv_has_tag(pv, loaded.declared.word[i]) &&
-		    domains_pv_has_tag(other, loaded.declared.word[i]))
-			return true;
-	return loaded.counts_arrays &&
-	       !strcmp(pv_array(loaded.arrays, pv), pv_array(loaded.arrays, other));
+	for_each_named(one, pv)
+		for_each_named(two, other)
+			if (pv_places_are_shared(one, two, loaded.vg_tags, loaded.counts_arrays))
+				return true;
+	return !strcmp(pv, other);
 }
 
 const struct pv_arrays *domains_arrays(void)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* cmlvm_domains.h - the PV tags and failure domains (lib/mirror/failure_domain.h) of one VG. */
+/* cmlvm_domains.h - the PV tags and failure domains (lib/mirror/pv_place.h) of one VG. */
 #ifndef CMLVM_DOMAINS_H
 #define CMLVM_DOMAINS_H
 
@@ -13,6 +13,8 @@
  * after printing an error.
  */
 const struct args *domains_load(const char *vg, const struct opts *opts);
+/* Makes the next domains_load() ask again. */
+void domains_forget(void);
 
 /* These take pv_name, as LVM reports it. A missing PV is in every missing PV's domain. */
 bool domains_are_shared(const char *pv, const char *other);

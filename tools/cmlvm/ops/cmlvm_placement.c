@@ -29,7 +29,7 @@ static bool is_in_other_leg_domain(const struct placement *p, const struct place
 {
 	for (const struct placement_pv *other = p->pv; other < p->pv + p->pv_count; other++)
 		if (other->holds_leg && !(other->word && args_hold(leg, other->word)) &&
-		    (other == pv || domains_are_shared(pv->name, other->name)))
+		    domains_are_shared(pv->name, other->name))
 			return true;
 	return false;
 }

@@ -80,15 +80,10 @@ static void cling_tags_set(struct opts *opts, const struct args *domains)
 	args_free(&text);
 }
 
-static bool is_same_domain(const char *pv, const char *other)
-{
-	return !strcmp(pv, other) || domains_are_shared(pv, other);
-}
-
 static bool leg_is_beside(const struct legs *legs, unsigned int leg, const char *pv)
 {
 	for (size_t i = leg ? legs->pv_end[leg - 1] : 0; i < legs->pv_end[leg]; i++)
-		if (is_same_domain(legs->leg_pv.word[i], pv))
+		if (domains_are_shared(legs->leg_pv.word[i], pv))
 			return true;
 	return false;
 }
@@ -110,7 +105,8 @@ static bool joins_legs(const struct legs *legs, const struct allocation *found)
 			if (leg_is_beside(legs, other, area->pv))
 				return true;
 		for (const struct allocated_area *other = found->area; other < end; other++)
-			if (other->index / stripes != leg && is_same_domain(other->pv, area->pv))
+			if (other->index / stripes != leg &&
+			    domains_are_shared(other->pv, area->pv))
 				return true;
 	}
 	return false;
