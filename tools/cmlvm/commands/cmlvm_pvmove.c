@@ -15,6 +15,7 @@
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_domains.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
@@ -25,6 +26,7 @@
 #define POLL_NS		(100L * 1000000)
 #define REFUSALS_MAX	6U
 #define START_AGAIN	(-2)
+#define HAS_REST	(-3)
 
 #define for_each_job(at, move) \
 	for (struct move_job *(at) = (move)->job; (at) < (move)->job + (move)->job_count; (at)++)
@@ -97,7 +99,7 @@ static bool needs_cluster(const struct pvmove *move, const struct vg_lvs *lvs)
 {
 	if (!*move->pv_uuid || opts_has(move->opts, "abort"))
 		return false;
-	if (forward_is_received())	/* the user may have named no LV */
+	if (move->may_be_done)	/* which plain LVM would report as an error */
 		return true;
 	for (const struct vg_lv *lv = lvs->lv; *move->name && lv < lvs->lv + lvs->count; lv++)
 		if (pvmove_selects(move, lv))
@@ -259,7 +261,7 @@ static int jobs_run(struct pvmove *move, const struct vg_lvs *lvs)
 	if (code != STOCK_OK)
 		return code;
 	if (!move->job_count && !move->plain_lvs.count && !move->remote.count) {
-		if (forward_is_received())	/* it has been moved or removed while it waited */
+		if (move->may_be_done)
 			return STOCK_OK;
 		(void)fprintf(stderr, "  No data to move for %s.\n", move->vg);
 		return STOCK_FAILED;
@@ -282,7 +284,7 @@ static int dispatch(struct pvmove *move, const struct vg_lvs *lvs)
 	if (code != STOCK_OK)
 		return code;
 	if (!move->job_count && !move->remote.count && !needs_cluster(move, lvs))
-		return forward_is_received() ? STOCK_OK : BY_PLAIN_LVM;
+		return move->may_be_done ? STOCK_OK : BY_PLAIN_LVM;
 	code = precheck_command("pvmove", move->opts);
 	if (code != STOCK_OK)
 		return code;
@@ -290,16 +292,36 @@ static int dispatch(struct pvmove *move, const struct vg_lvs *lvs)
 	return opts_has(move->opts, "abort") ? jobs_abort(move) : jobs_run(move, lvs);
 }
 
-static int attempt(struct opts *opts)
+/* A move has the extents that were on the source when it began, perhaps by another command. */
+static int rest_check(struct pvmove *move, const struct vg_lvs *lvs)
 {
-	struct pvmove move = { .opts = opts, .ranges = "" };
+	bool is_background = opts_has(move->opts, "background"), has_rest;
+
+	if (!*move->pv_uuid || opts_has_any(move->opts, "abort test") ||
+	    (is_background && (move->plain_lvs.count || forward_is_received())))
+		return STOCK_OK;
+	if (pvmove_rest_find(move, lvs, &has_rest) != STOCK_OK)
+		return STOCK_FAILED;
+	if (has_rest && is_background)
+		(void)fprintf(stderr, "  WARNING: The moves in progress do not include all these "
+			      "extents of %s. Repeat the command when they have ended.\n",
+			      move->pv_name);
+	return has_rest && !is_background ? HAS_REST : STOCK_OK;
+}
+
+static int attempt(struct opts *opts, bool is_repeated)
+{
+	/* A forwarded command has waited for its turn, and its user may have named no LV. */
+	struct pvmove move = { .opts = opts, .ranges = "",
+			       .may_be_done = is_repeated || forward_is_received() };
 	struct vg_lvs lvs = { NULL, 0 };
 	const char *vg = move.vg;
 	struct opts of_vg = *opts;
 	int code;
 
 	if (!arguments_read(&move))
-		return BY_PLAIN_LVM;
+		return is_repeated ? pvmove_give_up(*opts->positional) : BY_PLAIN_LVM;
+	domains_forget();	/* an earlier pass may have taken days */
 	of_vg.positional = &vg;
 	of_vg.positional_count = *vg != '\0';
 	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG's name for an LV's */
@@ -313,7 +335,7 @@ static int attempt(struct opts *opts)
 	for_each_job(job, &move)
 		if (move_job_close(job, opts) != STOCK_OK)
 			code = STOCK_FAILED;
-	code = code ?: remote_lvs_move(&move);
+	code = code ?: remote_lvs_move(&move) ?: rest_check(&move, &lvs);
 	vg_lvs_free(&move.remote);
 	free(move.job);
 	args_free(&move.plain_lvs);
@@ -321,15 +343,28 @@ static int attempt(struct opts *opts)
 	return code;
 }
 
+int pvmove_give_up(const char *source)
+{
+	(void)fprintf(stderr, "  Some extents remain on %s. Stop allocations there with pvchange "
+		      "-x n, and repeat the command.\n", source);
+	return STOCK_FAILED;
+}
+
 static int run(struct opts *opts)
 {
-	int code;
+	for (unsigned int passes = 0;;) {
+		int code;
 
-	do {
 		opts_set(opts, "ignoreactivationskip", NULL);
-		code = attempt(opts);
-	} while (code == START_AGAIN);
-	return code;
+		code = attempt(opts, passes > 0);
+		if (code == START_AGAIN)
+			continue;
+		if (code != HAS_REST)
+			return code;
+		if (++passes == PVMOVE_PASSES_MAX || interrupts_seen())
+			return pvmove_give_up(*opts->positional);
+		(void)printf("  Moving the extents that remain on %s.\n", *opts->positional);
+	}
 }
 
 int cmd_pvmove(struct opts *opts)

@@ -9,6 +9,9 @@
 #include "lib/metadata/move.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
+/* Other commands can allocate on the source during each pass over it. */
+#define PVMOVE_PASSES_MAX 16U
+
 /* The move of one LV. */
 struct move_job {
 	struct vg_lv lv;
@@ -34,6 +37,7 @@ struct pvmove {
 	char pv_uuid[MIR_UUID_BYTES];	/* of the source, or "" */
 	char pv_name[256];
 	const char *ranges;
+	bool may_be_done;		/* so it is no error if there is nothing to move */
 	struct move_job *job;
 	size_t job_count;
 	struct args plain_lvs;		/* that plain LVM moves */
@@ -46,8 +50,14 @@ struct pvmove {
 bool pvmove_selects(const struct pvmove *move, const struct vg_lv *lv);
 /* Adds @lv to move->remote if another node has to move it. */
 bool pvmove_is_remote(struct pvmove *move, const struct vg_lv *lv);
+bool pvmove_names_destination(const struct opts *opts, const char *pv_name, const char *pv_tags);
 /* Adds jobs for the extents of @lvs on the source that are not moving yet. Changes nothing. */
 int pvmove_plan(struct pvmove *move, const struct vg_lvs *lvs);
+/*
+ * Does the source still hold extents that the command names? With --background, those that are
+ * moving do not count. Nor do any if the source is also a destination.
+ */
+int pvmove_rest_find(struct pvmove *move, const struct vg_lvs *lvs, bool *has_rest);
 
 /* ---- cmlvm_pvmove_job.c ---- */
 
@@ -62,6 +72,9 @@ void move_job_poll(struct move_job *job, const struct opts *opts, bool rereads);
 int move_job_abort(struct move_job *job, const struct opts *opts);
 /* Deactivates what was activated for a move that has ended, and frees the job. */
 int move_job_close(struct move_job *job, const struct opts *opts);
+
+/* cmlvm_pvmove.c: prints that @source is not empty after the last pass. Returns STOCK_FAILED. */
+int pvmove_give_up(const char *source);
 
 /* cmlvm_pvmove_tag.c: calls @run for each source. Both return an exit code or BY_PLAIN_LVM. */
 #define BY_PLAIN_LVM (-1)

@@ -66,6 +66,14 @@ bool pvmove_is_remote(struct pvmove *move, const struct vg_lv *lv)
 	return true;
 }
 
+bool pvmove_names_destination(const struct opts *opts, const char *pv_name, const char *pv_tags)
+{
+	for (size_t i = 1; i < opts->positional_count; i++)
+		if (resolve_pv_matches(opts->positional[i], pv_name, pv_tags))
+			return true;
+	return false;
+}
+
 /* ---- the source ---- */
 
 static int ranges_read(struct planner *p)
@@ -393,7 +401,8 @@ static int owner_plan(struct planner *p, const char *name)
 	return STOCK_OK;
 }
 
-static int source_find(struct planner *p)
+/* Leaves p->source NULL if the PV has left the VG. */
+static int model_read(struct planner *p)
 {
 	const struct vg_model *model = metadata_model(p->move->vg, p->move->opts);
 	struct cm_errmsg ignored;
@@ -402,16 +411,23 @@ static int source_find(struct planner *p)
 	if (!p->model)
 		return STOCK_FAILED;
 	p->pvs = p->model->pvs;
-	for_each_pv(pv, p->model) {
-		if (pv->is_flagged || *pv->path != '/') {
-			(void)fprintf(stderr, "  Cannot change VG %s while PVs are missing.\n",
-				      p->move->vg);
-			return STOCK_FAILED;
-		}
+	p->policy = opts_value(p->move->opts, "alloc");
+	if (!p->policy || !strcmp(p->policy, "inherit"))
+		p->policy = p->model->alloc;
+	for_each_pv(pv, p->model)
 		if (!strcmp(pv->uuid, p->move->pv_uuid))
 			p->source = pv;
-	}
-	return p->source ? ranges_read(p) : STOCK_FAILED;
+	return STOCK_OK;
+}
+
+static int source_find(struct planner *p)
+{
+	if (model_read(p) != STOCK_OK)
+		return STOCK_FAILED;
+	if (!p->model->is_partial)
+		return p->source ? ranges_read(p) : STOCK_FAILED;
+	(void)fprintf(stderr, "  Cannot change VG %s while PVs are missing.\n", p->move->vg);
+	return STOCK_FAILED;
 }
 
 static int reports_read(struct planner *p)
@@ -436,9 +452,6 @@ static int reports_read(struct planner *p)
 	}
 	if (!domains_load(p->move->vg, opts))
 		return STOCK_FAILED;
-	p->policy = opts_value(opts, "alloc");
-	if (!p->policy || !strcmp(p->policy, "inherit"))
-		p->policy = p->model->alloc;
 	if (!resolve_unknown_pv(p->model, opts))
 		return STOCK_OK;
 	(void)fprintf(stderr, "  Physical Volume \"%s\" not found in Volume Group \"%s\".\n",
@@ -459,6 +472,75 @@ int pvmove_plan(struct pvmove *move, const struct vg_lvs *lvs)
 		code = space_check(&p);
 	free(p.pv);
 	args_free(&p.owners);
+	bits_free(&p.selected);
+	vg_model_free(p.model);
+	return code;
+}
+
+/* ---- what a pass has left ---- */
+
+static bool source_is_destination(const struct planner *p)
+{
+	const struct opts *opts = p->move->opts;
+
+	return !strcmp(p->policy, "anywhere") &&
+	       (opts->positional_count < 2 ? *p->move->ranges != '\0' :
+		pvmove_names_destination(opts, p->source->path,
+					 vg_model_pv_tags(p->model, p->source)));
+}
+
+static void moving_deselect(struct planner *p, const struct move *move)
+{
+	if (!move || strcmp(move->source_pv, p->source->uuid) != 0)
+		return;
+	for (uint32_t i = 0; i < move->range_count; i++) {
+		const struct move_range *at = &move->range[i];
+		uint64_t first = (at->source_sect - p->source->start_sect) / p->pvs->extent_sect;
+
+		bits_clear_range(&p->selected, first, first + at->len_sect / p->pvs->extent_sect);
+	}
+}
+
+static bool selection_is_used(const struct planner *p)
+{
+	const struct mir_src *src = &p->model->src;
+	struct bits free_map;
+	bool is_used = false;
+
+	if (free_extents_map(src, mir_src_pv(src, p->source->uuid), &free_map))
+		return true;
+	for (uint64_t at = 0; !is_used && at < p->selected.count; at++)
+		is_used = bits_test(&p->selected, at) && !bits_test(&free_map, at);
+	bits_free(&free_map);
+	return is_used;
+}
+
+static bool rest_exists(struct planner *p)
+{
+	bool is_background = opts_has(p->move->opts, "background"), has_named = false;
+
+	for (const struct vg_lv *lv = p->lvs->lv; lv < p->lvs->lv + p->lvs->count; lv++) {
+		struct move_job job = { .mir = NULL };
+		struct cm_errmsg ignored;
+
+		if (!pvmove_selects(p->move, lv) ||
+		    mir_any_from_tree(p->model->tree, lv->vg, lv->lv, &job.mir, &ignored))
+			continue;
+		if (is_background)
+			moving_deselect(p, job.mir->move);
+		has_named |= subs_select(p, &job, NULL) != 0;
+		mir_free(job.mir);
+	}
+	return *p->move->name ? has_named : selection_is_used(p);
+}
+
+int pvmove_rest_find(struct pvmove *move, const struct vg_lvs *lvs, bool *has_rest)
+{
+	struct planner p = { .move = move, .lvs = lvs };
+	int code = model_read(&p) ?: p.source ? ranges_read(&p) : STOCK_OK;
+
+	if (code == STOCK_OK)
+		*has_rest = p.source && !source_is_destination(&p) && rest_exists(&p);
 	bits_free(&p.selected);
 	vg_model_free(p.model);
 	return code;

@@ -14,6 +14,7 @@ struct tag_move {
 	const struct opts *opts;
 	struct args source, vg;		/* the VG of each source */
 	struct args words;		/* the arguments for one source */
+	unsigned int passes;		/* over all sources, that are complete */
 };
 
 static bool is_selected(const struct opts *opts, const char *vg, char *lv, char *parent)
@@ -27,11 +28,12 @@ static bool is_selected(const struct opts *opts, const char *vg, char *lv, char 
 
 static void source_row(void *ctx, const char *line)
 {
-	char *copy = cmlvm_strdup(line), *field[5];
+	char *copy = cmlvm_strdup(line), *field[6];
 	struct tag_move *move = ctx;
 
-	if (vg_row_split(copy, field, 5) && !strcmp(field[2], "dlm") && *field[3] &&
+	if (vg_row_split(copy, field, 6) && !strcmp(field[2], "dlm") && *field[3] &&
 	    !args_hold(&move->source, field[0]) &&
+	    !(move->passes && pvmove_names_destination(move->opts, field[0], field[5])) &&
 	    is_selected(move->opts, field[1], field[3], field[4])) {
 		args_add(&move->source, field[0]);
 		args_add(&move->vg, field[1]);
@@ -76,19 +78,47 @@ static int source_move(struct tag_move *move, size_t index, bool is_last, pvmove
 	return code;
 }
 
+static void sources_free(struct tag_move *move)
+{
+	args_free(&move->source);
+	args_free(&move->vg);
+}
+
+static int sources_find(struct tag_move *move)
+{
+	sources_free(move);
+	return vg_report_pvs("pv_name,vg_name,vg_lock_type,lv_name,lv_parent,pv_tags",
+			     move->opts->positional[0], move->opts, source_row, move);
+}
+
+static int sources_move(struct tag_move *move, pvmove_fn *run)
+{
+	int code = STOCK_OK;
+
+	for (size_t i = 0; code == STOCK_OK && i < move->source.count; i++)
+		code = interrupts_seen() ? STOCK_FAILED :
+					   source_move(move, i, i + 1 == move->source.count, run);
+	move->passes++;
+	return code;
+}
+
 int pvmove_by_tag(const struct opts *opts, pvmove_fn *run)
 {
 	struct tag_move move = { .opts = opts };
-	int code = STOCK_OK;
+	int code;
 
-	(void)vg_report_pvs("pv_name,vg_name,vg_lock_type,lv_name,lv_parent",
-			opts->positional[0], opts, source_row, &move);
-	if (!move.source.count)
-		return BY_PLAIN_LVM;
-	for (size_t i = 0; code == STOCK_OK && i < move.source.count; i++)
-		code = interrupts_seen() ? STOCK_FAILED :
-					   source_move(&move, i, i + 1 == move.source.count, run);
-	args_free(&move.source);
-	args_free(&move.vg);
+	(void)sources_find(&move);
+	code = move.source.count ? sources_move(&move, run) : BY_PLAIN_LVM;
+	/* While one PV is emptied, other commands can allocate on the others. */
+	while (code == STOCK_OK && !opts_has_any(opts, "abort background test")) {
+		code = sources_find(&move);
+		if (code != STOCK_OK)
+			stock_messages_print(STOCK_SHOW_ERRORS);
+		if (code != STOCK_OK || !move.source.count)
+			break;
+		code = move.passes < PVMOVE_PASSES_MAX ? sources_move(&move, run) :
+							 pvmove_give_up(opts->positional[0]);
+	}
+	sources_free(&move);
 	return code;
 }
