@@ -21,7 +21,7 @@
 #include "tools/ctl/ctl_former_pv.h"
 #include "tools/ctl/ctl_inventory.h"
 
-#define PASSES_MAX 16
+#define PASSES_MAX 16	/* after the first */
 
 struct replacement {
 	const char *vg;
@@ -566,6 +566,26 @@ static bool has_mirror_to_move(const struct replacement *job)
 	return false;
 }
 
+/* pvmove may lack a destination for a mirror that is created meanwhile. The next pass has one. */
+static int other_lvs_move(struct replacement *job)
+{
+	bool has_failed = false;
+	int r;
+
+	INVENTORY_EACH(pv, has_mirror_to_move(job) ? NULL : job->inventory.pvs) {
+		struct words command = { 1, { "pvmove" } };
+
+		if (has_failed || !pv->is_old || !pv->is_used)
+			continue;
+		printf("%s: moving the other LVs.\n", pv->id.pv_device);
+		inventory_device_add(&job->inventory, pv, &command);
+		has_failed = !allocation_run(job, &command);
+	}
+	r = vg_read(job);
+	job->failures = has_failed && !has_mirror_to_move(job);
+	return r;
+}
+
 static int extents_move(struct replacement *job)
 {
 	const struct step move = { "moving", can_move, leg_move };
@@ -576,17 +596,7 @@ static int extents_move(struct replacement *job)
 		r = mirrors_step(job, move);
 	INVENTORY_EACH(mirror, job->inventory.mirrors)
 		job->failures += needs_move(job, mirror->mir) && !can_move(job, mirror->mir);
-	/* A mirror that was created meanwhile needs another pass first. */
-	INVENTORY_EACH(pv, has_mirror_to_move(job) ? NULL : job->inventory.pvs) {
-		struct words command = { 1, { "pvmove" } };
-
-		if (r || job->failures || !pv->is_old || !pv->is_used)
-			continue;
-		printf("%s: moving the other LVs.\n", pv->id.pv_device);
-		inventory_device_add(&job->inventory, pv, &command);
-		job->failures += !allocation_run(job, &command);
-	}
-	return r ? r : vg_read(job);
+	return r || job->failures ? r : other_lvs_move(job);
 }
 
 static bool has_used_old_pv(const struct replacement *job)
@@ -597,35 +607,39 @@ static bool has_used_old_pv(const struct replacement *job)
 	return false;
 }
 
-/* Snapshots and extensions have used the old PVs meanwhile, and would do so in every pass. */
-static int latecomers_move(struct replacement *job)
+/*
+ * Snapshots and extensions go on meanwhile, and prefer the emptiest PV. They are kept off the old
+ * PVs only after the first pass, because that can take days.
+ */
+static int old_pvs_retire(struct replacement *job)
 {
 	struct words command = { 3, { "pvchange", "-qq", "--allocatable=n" } };
-	int r;
+	int r = 0;
 
-	INVENTORY_EACH(pv, job->inventory.pvs)
-		if (pv->is_old && pv->free_sect)
+	INVENTORY_EACH(pv, job->failures ? NULL : job->inventory.pvs)
+		if (pv->is_old && pv->free_sect && !pv->id.is_missing)
 			inventory_device_add(&job->inventory, pv, &command);
-	for (size_t i = 3; i < command.count; i++)	/* they outlive the inventory */
+	for (size_t i = 3; i < command.count && i < WORDS_MAX; i++)	/* outlive the inventory */
 		command.word[i] = strdupa(command.word[i]);
-	r = command.count > 3 ? vg_change(job, &command) : 0;
-	for (int pass = 1; !r && pass < PASSES_MAX && !job->failures && has_used_old_pv(job);
+	if (command.count > 3) {
+		(void)command_run(&command);	/* the passes may succeed without it */
+		r = vg_read(job);
+	}
+	for (int pass = 0; !r && pass < PASSES_MAX && !job->failures && has_used_old_pv(job);
 	     pass++)
 		r = extents_move(job);
+	if (!r)	/* one may have failed meanwhile */
+		r = old_pvs_remove(job, true) ?: old_pvs_remove(job, false);
 	command.word[2] = "--allocatable=y";
-	if (command.count > 3 && (r || has_used_old_pv(job)))
+	if (r && command.count > 3)
 		(void)command_run(&command);
 	return r;
 }
 
 static int live_replace(struct replacement *job)
 {
-	int r = extents_move(job);
+	int r = extents_move(job) ?: old_pvs_retire(job);
 
-	if (!r && !job->failures && has_used_old_pv(job))
-		r = latecomers_move(job);
-	if (!r)	/* one may have failed meanwhile */
-		r = old_pvs_remove(job, true) ?: old_pvs_remove(job, false);
 	INVENTORY_EACH(pv, r ? NULL : job->inventory.pvs) {
 		if (!pv->is_old)
 			continue;
