@@ -73,9 +73,11 @@ on 1 "cp -a /etc/lvm/lvm.conf /etc/dlm/dlm.conf /etc/machine-id /tmp/
 	printf 'device d fence_none password=secret\nconnect d node=1\n' > /etc/dlm/dlm.conf
 	: > /etc/machine-id
 	mkdir -p ${conf%/*}; echo 'repair_dealy = 5' > $conf
+	mount -o remount,size=16M /run
 	cat /dev/zero > /run/ballast 2> /dev/null || :"
 examine 1 1 PATH=/usr/sbin:/usr/bin
-on 1 "rm /run/ballast $conf; cat /tmp/machine-id > /etc/machine-id
+on 1 "rm /run/ballast $conf; mount -o remount,size=50% /run
+	cat /tmp/machine-id > /etc/machine-id
 	cp /tmp/lvm.conf /etc/lvm/; cp /tmp/dlm.conf /etc/dlm/"
 says problem lvm.conf 'use_lvmlockd is 0'
 says problem fencing 'fence_none is not installed'
