@@ -167,6 +167,8 @@ struct target {
 	unsigned long reserve_is_taken;	/* a bit lock */
 	struct target_queue rereading;	/* reads that failed on a leg */
 	struct work_struct event_work;
+	u32 backlog;			/* jiffies: a write took at least so long on every leg */
+	unsigned long backlog_at;
 
 	dev_t dev;
 	struct hlist_node by_dev;

@@ -17,6 +17,7 @@
 #define SAMPLE_SHARE	32	/* a reader spends at most one part in so many on a slow leg */
 #define SAMPLE_MAX	(60 * HZ)
 #define WRITE_MARGIN	(HZ / 2)	/* the slower of two healthy arrays has the whole queue */
+#define BACKLOG_MIN	2	/* jiffies; any write can span one tick */
 #define SIZE_SHIFT	8	/* each 128 KiB counts as one more read */
 
 void cmk_latency_reset(struct leg_latency *latency)
@@ -59,12 +60,22 @@ static void score_update(struct leg_latency *latency, bool was_slow)
 		WRITE_ONCE(latency->is_slow, was_slow);
 }
 
+/* Behind writes that keep all legs busy, a read says nothing about its leg. */
+static bool is_backlogged(const struct target *target, u32 total_us)
+{
+	unsigned long backlog = READ_ONCE(target->backlog);
+
+	return usecs_to_jiffies(total_us) <= backlog &&
+	       jiffies - READ_ONCE(target->backlog_at) <= 2 * backlog + HZ;
+}
+
 static void sample_add(struct target_io *io, struct leg_latency *latency, u32 total_us)
 {
 	u32 us = total_us / (1 + (bio_sectors(io->bio) >> SIZE_SHIFT)) + 1;
 	u32 recent_us = READ_ONCE(latency->recent_us), streak = READ_ONCE(latency->long_streak);
 	bool was_slow = leg_is_slow(&io->target->leg[io->read_leg]);
-	bool is_late = us > slow_limit_us(io->target, io->read_leg);
+	bool is_late = us > slow_limit_us(io->target, io->read_leg) &&
+		       (was_slow || !is_backlogged(io->target, total_us));
 
 	/* One stall delays all reads in flight, and must count only once. */
 	if (is_late && time_before(io->start_jiffies, READ_ONCE(latency->sampled_at)))
@@ -122,6 +133,10 @@ void cmk_latency_write_end(struct target_io *io)
 
 	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX)
 		best = min(best, io->took_jiffies[nr]);
+	if (unlikely(legs && best >= BACKLOG_MIN)) {
+		WRITE_ONCE(io->target->backlog, best);
+		WRITE_ONCE(io->target->backlog_at, jiffies);
+	}
 	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
 		struct target_leg *leg = &io->target->leg[nr];
 

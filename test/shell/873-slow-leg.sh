@@ -35,4 +35,18 @@ for pattern in read randread; do
 		on 1 cmirrorctl health
 	done
 done
+
+echo "== reads that take less than the writes of both legs are no fault of their leg"
+array_target a "delay /dev/ubda $array_offset 40 /dev/ubda $array_offset 2000" 1
+array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 2000" 1
+bg 1 writer 'dd if=/dev/zero of=/dev/vg/data bs=4k count=500 oflag=direct status=none &
+	until [ -e /run/calm ]; do sleep 1; done
+	kill $!; wait'
+on 1 dd if=/dev/zero of=/dev/vg/data bs=4k count=3 oflag=direct status=none
+[ "$(reads_of 0 randread)" -gt 20 ]
+[ "$(leg 0 slow)" = false ]
+on 1 touch /run/calm
+bg_wait writer
+wait_for 30 "the verdict without writes" is_avoided 0 randread
+for array in a b; do array_restore $array 1; done
 arrays_remove
