@@ -12,7 +12,7 @@ pv=/dev/mapper
 # held_move ARGUMENTS...: a pvmove that waits for the copy of vg/data until leaves_empty.
 held_move() {
 	on 1 'cmirrorctl resync pause vg/data && : > /tmp/said'
-	bg 1 move "pvmove -i1 $* > /tmp/said"
+	bg 1 move "pvmove -i1 $* > /tmp/said 2>&1"
 	wait_for 60 'the command' on 1 grep Moved /tmp/said
 }
 
@@ -49,10 +49,13 @@ held_move @old $pv/c
 on 2 lvcreate -y -an -Zn -l1 -n late vg $pv/d
 leaves_empty b d
 
-echo '== the move in progress has only a part of the PV'
+echo '== the move in progress has only a part of the PV, and is only followed'
 on 1 "cmirrorctl resync pause vg/data && pvmove -b $pv/c:0-0 $pv/b"
 held_move $pv/c
-leaves_empty c
+leaves_empty
+on 1 cat /tmp/said | has 'Some extents remain'
+on 1 pvmove -i1 $pv/c
+[ "$(on 1 pvs --noheadings -o pv_pe_alloc_count $pv/c | xargs)" = 0 ]
 
 echo '== extents that were to stay on their PV, or with their tag, move once'
 on 1 "lvremove -y vg/data vg/late && lvcreate -y -an -Zn -l1 -n late vg $pv/b"

@@ -258,6 +258,8 @@ static int jobs_run(struct pvmove *move, const struct vg_lvs *lvs)
 	/* With a destination, a repeated command also starts what the first did not reach. */
 	if (!(move->job_count + move->remote.count) || opts->positional_count > 1)
 		code = pvmove_plan(move, lvs);
+	else
+		move->only_follows = !move->is_repeated;
 	if (code != STOCK_OK)
 		return code;
 	if (!move->job_count && !move->plain_lvs.count && !move->remote.count) {
@@ -302,17 +304,26 @@ static int rest_check(struct pvmove *move, const struct vg_lvs *lvs)
 		return STOCK_OK;
 	if (pvmove_rest_find(move, lvs, &has_rest) != STOCK_OK)
 		return STOCK_FAILED;
-	if (has_rest && is_background)
+	if (!has_rest)
+		return STOCK_OK;
+	if (is_background) {
 		(void)fprintf(stderr, "  WARNING: The moves in progress do not include all these "
 			      "extents of %s. Repeat the command when they have ended.\n",
 			      move->pv_name);
-	return has_rest && !is_background ? HAS_REST : STOCK_OK;
+		return STOCK_OK;
+	}
+	/* Plain LVM also succeeds if its move is aborted, which must not start it again. */
+	if (!move->only_follows && !move->plain_lvs.count)
+		return HAS_REST;
+	(void)fprintf(stderr, "  WARNING: Some extents remain on %s. Repeat the command to move "
+		      "them.\n", move->pv_name);
+	return PVMOVE_LEFT_REST;
 }
 
 static int attempt(struct opts *opts, bool is_repeated)
 {
 	/* A forwarded command has waited for its turn, and its user may have named no LV. */
-	struct pvmove move = { .opts = opts, .ranges = "",
+	struct pvmove move = { .opts = opts, .ranges = "", .is_repeated = is_repeated,
 			       .may_be_done = is_repeated || forward_is_received() };
 	struct vg_lvs lvs = { NULL, 0 };
 	const char *vg = move.vg;
@@ -375,6 +386,6 @@ int cmd_pvmove(struct opts *opts)
 		code = opts->positional_count && **opts->positional == '@' ?
 		       pvmove_by_tag(opts, run) : run(opts);
 	if (code != BY_PLAIN_LVM)
-		return code;
+		return code == PVMOVE_LEFT_REST ? STOCK_OK : code;
 	return guard_refuses(opts) ? STOCK_FAILED : stock_exec(opts->argv);
 }

@@ -38,6 +38,8 @@ struct pvmove {
 	char pv_name[256];
 	const char *ranges;
 	bool may_be_done;		/* so it is no error if there is nothing to move */
+	bool is_repeated;		/* an earlier pass has left extents */
+	bool only_follows;		/* a move in progress, and names no destination */
 	struct move_job *job;
 	size_t job_count;
 	struct args plain_lvs;		/* that plain LVM moves */
@@ -78,6 +80,7 @@ int pvmove_give_up(const char *source);
 
 /* cmlvm_pvmove_tag.c: calls @run for each source. Both return an exit code or BY_PLAIN_LVM. */
 #define BY_PLAIN_LVM (-1)
+#define PVMOVE_LEFT_REST (-4)	/* from @run: a success that no further pass may follow */
 typedef int pvmove_fn(struct opts *opts);
 int pvmove_by_tag(const struct opts *opts, pvmove_fn *run);
 

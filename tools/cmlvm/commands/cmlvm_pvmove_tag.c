@@ -15,6 +15,7 @@ struct tag_move {
 	struct args source, vg;		/* the VG of each source */
 	struct args words;		/* the arguments for one source */
 	unsigned int passes;		/* over all sources, that are complete */
+	bool is_last_pass;		/* plain LVM has taken part, and may have been aborted */
 };
 
 static bool is_selected(const struct opts *opts, const char *vg, char *lv, char *parent)
@@ -71,6 +72,9 @@ static int source_move(struct tag_move *move, size_t index, bool is_last, pvmove
 	opts_parse(opt_defs_of("pvmove"), words->word, &one);
 	if (code == STOCK_OK)
 		code = run(&one);
+	move->is_last_pass |= code == BY_PLAIN_LVM || code == PVMOVE_LEFT_REST;
+	if (code == PVMOVE_LEFT_REST)
+		code = STOCK_OK;
 	if (code == BY_PLAIN_LVM)
 		code = guard_refuses(&one) ? STOCK_FAILED : stock_spawn(words);
 	opts_free(&one);
@@ -110,7 +114,8 @@ int pvmove_by_tag(const struct opts *opts, pvmove_fn *run)
 	(void)sources_find(&move);
 	code = move.source.count ? sources_move(&move, run) : BY_PLAIN_LVM;
 	/* While one PV is emptied, other commands can allocate on the others. */
-	while (code == STOCK_OK && !opts_has_any(opts, "abort background test")) {
+	while (code == STOCK_OK && !move.is_last_pass &&
+	       !opts_has_any(opts, "abort background test")) {
 		code = sources_find(&move);
 		if (code != STOCK_OK)
 			stock_messages_print(STOCK_SHOW_ERRORS);
