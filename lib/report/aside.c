@@ -5,13 +5,17 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/process.h"
+#include "base/sysfs.h"
 
 #define DONE_FD	3	/* in the child: where no library writes */
+#define BUSY_WAIT_MS	4000
+#define BUSY_STEP_MS	250
 
 void *aside_alloc(size_t bytes)
 {
@@ -24,6 +28,31 @@ void aside_free(void *shared, size_t bytes)
 {
 	if (shared)
 		(void)munmap(shared, bytes);
+}
+
+static bool is_runnable(pid_t pid)
+{
+	char line[128];
+	const char *name_end;
+
+	(void)cm_sysfs_line(line, sizeof(line), "/proc/%d/stat", (int)pid);
+	name_end = strrchr(line, ')');
+	return name_end && !strncmp(name_end, ") R", 3);
+}
+
+/* Returns as poll(). A child that only waits for a processor does not hang. */
+static int child_await(pid_t pid, struct pollfd *done, int wait_ms)
+{
+	for (int extra_ms = 0;; extra_ms += BUSY_STEP_MS, wait_ms = BUSY_STEP_MS) {
+		int ready;
+
+		while ((ready = poll(done, 1, wait_ms)) < 0 && errno == EINTR)
+			;
+		if (ready)
+			return ready;
+		if (extra_ms >= BUSY_WAIT_MS || !is_runnable(pid))
+			return poll(done, 1, 0);
+	}
 }
 
 bool aside_run(struct aside *aside, void (*fn)(void *ctx), void *ctx, int wait_ms)
@@ -44,8 +73,8 @@ bool aside_run(struct aside *aside, void (*fn)(void *ctx), void *ctx, int wait_m
 	}
 	(void)close(fds[1]);
 	done.fd = fds[0];
-	while (pid > 0 && (ready = poll(&done, 1, wait_ms)) < 0 && errno == EINTR)
-		;
+	if (pid > 0)
+		ready = child_await(pid, &done, wait_ms);
 	(void)close(fds[0]);
 	if (ready > 0) {
 		(void)waitpid(pid, NULL, 0);

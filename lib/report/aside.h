@@ -23,7 +23,8 @@ void aside_free(void *shared, size_t bytes);
 
 /*
  * Call @fn(@ctx) in a child, which has none of our descriptors. Returns whether it has returned
- * within @wait_ms; if not, it may not have been called, or write to what is shared yet.
+ * within @wait_ms, or up to 4 s more while it is runnable; if not, it may not have been called, or
+ * write to what is shared yet.
  */
 bool aside_run(struct aside *aside, void (*fn)(void *ctx), void *ctx, int wait_ms);
 

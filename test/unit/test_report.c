@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "lib/report/aside.h"
 #include "test/lib/tap.h"
 #include "tools/ctl/ctl_map.h"
@@ -333,12 +334,20 @@ static void child_dies(void *ctx)
 	_exit(0);
 }
 
+static void child_works(void *ctx)
+{
+	(void)ctx;
+	for (uint64_t end_ms = cm_clock_ms() + 400; cm_clock_ms() < end_ms;)
+		;
+}
+
 static void test_aside(void)
 {
 	int *shared = aside_alloc(sizeof(*shared));
 	struct aside aside = {.hanging = 0};
 
 	OK(aside_run(&aside, child_sets, shared, 20000) && *shared == 7, "a child answers");
+	OK(aside_run(&aside, child_works, NULL, 200), "one that is runnable gets more time");
 	OK(!aside_run(&aside, child_dies, NULL, 20000), "one that dies has not");
 	OK(!aside_run(&aside, child_hangs, NULL, 50), "one that hangs is not waited for");
 	aside_free(shared, sizeof(*shared));
