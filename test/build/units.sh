@@ -43,7 +43,9 @@ done
 for other in cmirror-active clvmd csnapd cmirrord lvmlocks lvmlockd dlm corosync sbd; do
 	ok "the stop of $other can still be canceled" \
 		after cmirror-stop-check.service $other.service
+	ok 'also when it is repeated' after cmirror-stop-recheck.service $other.service
 done
+ok 'the two checks never run at once' after cmirror-stop-recheck.service cmirror-stop-check.service
 for other in cmirrord csnapd lvmlockd lvmlocks dlm corosync; do
 	ok "clvmd stops before $other" after clvmd.service $other.service
 done

@@ -30,6 +30,13 @@ wait_sync vg/data
 echo "== an active mirror needs its locks"
 for unit in lvmlockd lvmlocks dlm; do is_refused restart $unit vg/data; done
 
+echo "== also when one command follows the other at once"
+before=$(invocations)
+on 2 'for verb in restart restart stop stop restart; do
+	if systemctl $verb lvmlockd; then exit 1; fi; done'
+units_active 2 cmirror-stop-check
+[ "$(invocations)" = "$before" ] || die "a repeated command has stopped a unit"
+
 echo "== an open one needs corosync"
 user_start
 for verb in restart stop; do is_refused $verb corosync vg/data; done
