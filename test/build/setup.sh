@@ -69,6 +69,12 @@ changes 'member(3)' agent ''
 is 'a second run' "$steps" 'Nothing to change: the cluster matches the plan.'
 changes 'member(3) | .vg.tags = set(["cmirror_io_deadline=45", "cmirror_fence_after=90"])' agent ''
 is 'keeps changed limits' "$steps" 'Nothing to change: the cluster matches the plan.'
+second='member(3) | .files["/etc/dlm/dlm.conf"] += "\ndevice pdu apc\nconnect pdu node=1 plug=1\n"'
+changes "$second" agent ''
+is 'and a second fence device' "$steps" 'Nothing to change: the cluster matches the plan.'
+changes "$second" agent s/bmc2/bmc9/
+is 'also when the first one changes' "$(grep '^ ' <<< "$said" | xargs)" \
+	'- connect power node=2 ip=bmc2 + connect power node=2 ip=bmc9'
 changes 'member(3)' agent '$a failover: 40'
 like 'unless the plan has one' "$steps" 'policy vg --io-deadline 50 --fence-after 100$'
 like 'which restarts one node at a time' "$steps" '^node-2: restart cmirrord, csnapd and clvmd'

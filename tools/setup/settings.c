@@ -77,16 +77,34 @@ const char *setting_use_lvmlockd(const char *text)
 					   start[1] == '\n' ? "" : "\n", start + 1);
 }
 
-const char *setting_fence_devices(const char *text, const char *devices)
+static bool is_of_own_device(const char *line)
 {
-	const char *kept = "";
+	(void)text_next_word(&line, TEXT_BLANKS);
+	return !strcmp(first_word(line), SETTING_FENCE_DEVICE);
+}
 
-	TEXT_EACH_LINE(line, text)
-		if (*first_word(line) &&
-		    !text_has_word("device connect unfence fence_all unfence_all enable_fencing "
-				   "enable_startup_fencing", first_word(line)))
-			text_add(&kept, "%s\n", line);
-	return text_printf("%s%s", kept, devices);
+/* The order of the devices is the one in which dlm_controld tries them. */
+const char *setting_fence_devices(const char *text, const char *device)
+{
+	const char *options = "", *devices = "";
+	bool has_own = false;
+
+	TEXT_EACH_LINE(line, text) {
+		const char *word = first_word(line), *gap = *devices ? "\n" : "";
+
+		if (!*word || text_has_word("fence_all unfence_all enable_fencing "
+					    "enable_startup_fencing", word))
+			continue;
+		if (!text_has_word("device connect unfence", word)) {
+			text_add(&options, "%s\n", line);
+		} else if (!is_of_own_device(line) || !strcmp(word, "unfence")) {
+			text_add(&devices, "%s%s\n", strcmp(word, "device") ? "" : gap, line);
+		} else if (!strcmp(word, "device")) {
+			text_add(&devices, "%s%s", gap, device);
+			has_own = true;
+		}
+	}
+	return text_printf("%s%s", options, has_own ? devices : device);
 }
 
 const char *setting_fstab_device(const char *text, const char *mount_point)

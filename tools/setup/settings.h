@@ -8,14 +8,19 @@
 
 #include "tools/setup/text.h"
 
+#define SETTING_FENCE_DEVICE "power"
+
 /* The last value of @key in lines "key = value" or "KEY=value", without quotes; or NULL. */
 const char *setting_get(const char *text, const char *key);
 /* @text with @line in place of the settings of the same key, or else at its end. */
 const char *setting_put(const char *text, const char *line);
 /* lvm.conf with global/use_lvmlockd = 1. */
 const char *setting_use_lvmlockd(const char *text);
-/* dlm.conf with @devices in place of its fence devices, and with fencing turned on. */
-const char *setting_fence_devices(const char *text, const char *devices);
+/*
+ * dlm.conf with the lines @device for SETTING_FENCE_DEVICE, and with fencing turned on. Other
+ * devices stay if the file already has this one, because they were then added after setup.
+ */
+const char *setting_fence_devices(const char *text, const char *device);
 /* The device that fstab mounts at @mount_point, or NULL. */
 const char *setting_fstab_device(const char *text, const char *mount_point);
 const char *setting_append(const char *text, const char *line);

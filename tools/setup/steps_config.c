@@ -27,13 +27,13 @@ static const char *fence_delay(const struct layout *layout, const struct layout_
 static const char *dlm_conf_of(const struct layout *layout, const struct layout_node *node)
 {
 	const struct plan *plan = layout->plan;
-	const char *devices = text_printf("device power %s%s%s\n",
+	const char *devices = text_printf("device " SETTING_FENCE_DEVICE " %s%s%s\n",
 					  doc_text(doc_get(node->facts, "programs"), plan->agent),
 					  *plan->agent_args ? " " : "", plan->agent_args);
 
 	EACH_OF(each, layout, node)
-		text_add(&devices, "connect power node=%u %s%s\n", each->id, each->plan->fence_args,
-			 fence_delay(layout, each));
+		text_add(&devices, "connect " SETTING_FENCE_DEVICE " node=%u %s%s\n", each->id,
+			 each->plan->fence_args, fence_delay(layout, each));
 	return setting_fence_devices(facts_file(node->facts, DLM_CONF), devices);
 }
 
