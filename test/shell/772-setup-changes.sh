@@ -77,6 +77,12 @@ setup_changes_nothing 3
 refused '' 'the plan lacks n3, which is in the cluster'
 nobody_fenced
 
+echo "== a node with another key could not rejoin"
+health_has() { { on 1 cmirrorctl health --cluster || :; } | has -E "$1"; }
+on 2 'cp -p /etc/corosync/authkey /root/ && corosync-keygen'
+wait_for 60 "a warning" health_has '^WARNING: .*authkey is hash .* on n2'
+on 2 cp -p /root/authkey /etc/corosync/
+
 echo "== [$SECONDS s] the old nodes can fence the new one"
 crash 3
 wait_for 100 "fencing of node 3" fenced 3

@@ -10,6 +10,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "base/hash.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/daemon/conf.h"
@@ -21,6 +22,8 @@
 #define SETUP_PATH	INVENTORY_DIR "/settings-setup"
 #define DKMS_DIR	"/var/lib/dkms/cmirror"
 #define KERNEL_PREFIX	"/boot/vmlinuz-"
+#define AUTHKEY_FILE	"/etc/corosync/authkey"
+#define AUTHKEY_BYTES	4096	/* the most that corosync reads */
 
 static void finding_add(void *doc, enum finding_id id, const char *text, const char *advice)
 {
@@ -185,6 +188,22 @@ static void own_settings_add(json_t *answer)
 		dkms_judge(answer);
 }
 
+/* 32 bits tell two keys apart, and are too few to help in guessing one. */
+static void authkey_add(json_t *settings, const char *path)
+{
+	FILE *file = fopen(path, "re");
+	char key[AUTHKEY_BYTES];
+	size_t bytes = file ? fread(key, 1, sizeof(key), file) : 0;
+
+	if (file)
+		(void)fclose(file);
+	if (bytes)
+		doc_printf(settings, "authkey", "hash %08x", (uint32_t)cm_hash64(0, key, bytes));
+	else
+		doc_set_text(settings, "authkey", "missing");
+	explicit_bzero(key, sizeof(key));
+}
+
 /* The file, because it decides whether the node rejoins after its next boot. */
 static void corosync_settings_add(json_t *settings)
 {
@@ -207,6 +226,9 @@ static void corosync_settings_add(json_t *settings)
 			     doc_text(found, defaults[i][0]) : defaults[i][1]);
 	if (text)
 		doc_printf(settings, "nodelist", "%u nodes", nodes);
+	if (text && !doc_is(settings, "crypto_hash", "none") && !doc_get(found, "key"))
+		authkey_add(settings, doc_get(found, "keyfile") ? doc_text(found, "keyfile") :
+								  AUTHKEY_FILE);
 	free(text);
 }
 
