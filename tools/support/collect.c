@@ -229,19 +229,27 @@ static void files_add(FILE *out, struct run *runs, json_t *secrets, bool knows_s
 bool collect_node(FILE *out, unsigned int timeout_s)
 {
 	uint64_t end_ms = cm_clock_ms() + 1000ULL * timeout_s;
-	uint64_t alone_ms = cm_clock_ms() + MIN(VIEW_MS, 250ULL * timeout_s);
+	uint64_t alone_ms;
 	struct run runs[CM_ARRAY_COUNT(items)];
 	json_auto_t *secrets = json_object();
 	bool knows_secrets = true;
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(items); i++)
 		runs[i] = (struct run){ .fd = -1 };
-	/* The view runs first and alone, or it would show the load of the other commands. */
+	/* No file is included without the secrets, so no other command may delay them. */
+	for (size_t i = 0; i < CM_ARRAY_COUNT(items); i++)
+		if (!items[i].name)
+			run_start(&runs[i], items[i].script);
+	while (runs_poll(runs) && cm_clock_ms() < end_ms)
+		continue;
+	/* The view runs alone, or it would show the load of the other commands. */
+	alone_ms = MIN(end_ms, cm_clock_ms() + MIN(VIEW_MS, 250ULL * timeout_s));
 	run_start(runs, items->script);
 	while (runs_poll(runs) && cm_clock_ms() < alone_ms)
 		continue;
 	for (size_t i = 1; i < CM_ARRAY_COUNT(items); i++)
-		run_start(&runs[i], items[i].script);
+		if (items[i].name)
+			run_start(&runs[i], items[i].script);
 	while (runs_poll(runs) && cm_clock_ms() < end_ms)
 		continue;
 	for (size_t i = 0; i < CM_ARRAY_COUNT(items); i++) {
