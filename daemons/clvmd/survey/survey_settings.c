@@ -15,18 +15,20 @@
 static const json_t *probed;	/* for the check, which runs in a child */
 
 /* LVM runs only after a change of its files. */
-static void activation_mode_add(json_t *answer)
+static void lvm_settings_add(json_t *answer)
 {
 	json_auto_t *last = json_load_file(SETTINGS_PATH, 0, NULL);
 	uint64_t hash = lvm_config_hash();
 	struct dm_config_tree *tree;
 	struct cm_errmsg ignored;
 
-	doc_copy(answer, last, "activation_mode", "lvm_hash", NULL);
+	doc_copy(answer, last, "activation_mode", "use_lvmlockd", "lvm_hash", NULL);
 	if (doc_number(last, "lvm_hash") == hash || lvm_config_read(NULL, &tree, &ignored))
 		return;
 	doc_set_text(answer, "activation_mode",
 		     dm_config_find_str(tree->root, "activation/activation_mode", "degraded"));
+	doc_set_text(answer, "use_lvmlockd",
+		     dm_config_find_bool(tree->root, "global/use_lvmlockd", 0) ? "1" : "0");
 	doc_set_number(answer, "lvm_hash", hash);
 	dm_config_destroy(tree);
 }
@@ -37,7 +39,7 @@ static int settings_check(const char *unused, json_t *answer)
 	char *retries = NULL;
 
 	(void)unused;
-	activation_mode_add(answer);
+	lvm_settings_add(answer);
 	doc_set_number(answer, "log_format", format_level_read());
 	DOC_EACH_MEMBER(vg, doc_get(probed, "vgs"))
 		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
@@ -74,6 +76,6 @@ void survey_settings(json_t *doc, struct checks *checks)
 
 	if (!settings)
 		survey_daemon_failed(doc, "lvmconfig or multipathd", NULL, r);
-	doc_copy(doc, settings, "activation_mode", "log_format", "queueing", NULL);
+	doc_copy(doc, settings, "activation_mode", "use_lvmlockd", "log_format", "queueing", NULL);
 	conf_judge(doc);
 }

@@ -22,6 +22,7 @@
 #define SETUP_PATH	INVENTORY_DIR "/settings-setup"
 #define DKMS_DIR	"/var/lib/dkms/cmirror"
 #define KERNEL_PREFIX	"/boot/vmlinuz-"
+#define QDEVICE_DIR	"/run/corosync-qdevice"
 #define AUTHKEY_FILE	"/etc/corosync/authkey"
 #define AUTHKEY_BYTES	4096	/* the most that corosync reads */
 
@@ -120,13 +121,17 @@ static void units_judge(json_t *answer)
 		{ .id = has_heartbeat ? "cmirror-dlmd.service" : "dlm.service" },
 		{ .id = "lvmlockd.service" }, { .id = "lvmlocks.service" },
 		{ .id = "cmirrord.service" }, { .id = "clvmd.service" },
+		{ .id = "corosync-qdevice.service" },
 	};
+	size_t count = CM_ARRAY_COUNT(units);
 
 	if (access("/run/systemd/system", F_OK) || has_pacemaker())
 		return;
-	for (size_t i = 0; i < CM_ARRAY_COUNT(units); i++)
+	for (size_t i = 0; i < count; i++)
 		units[i].is_enabled = is_enabled(units[i].id);
-	boot_judge(SINK(answer), units, CM_ARRAY_COUNT(units));
+	/* The last one matters only where it runs now, and would then be missed. */
+	count -= units[count - 1].is_enabled || access(QDEVICE_DIR, F_OK);
+	boot_judge(SINK(answer), units, count);
 }
 
 static bool is_built(const char *kernel)
@@ -311,6 +316,7 @@ void survey_setup(json_t *doc, struct checks *checks, const struct report *repor
 	(void)json_array_extend(findings, doc_get(doc_get(cluster, "votes"), "findings"));
 	(void)json_array_extend(findings, doc_get(answer, "findings"));
 	doc_copy(setup, answer, "settings", NULL);
+	doc_copy(doc_child(setup, "settings"), doc, "use_lvmlockd", NULL);
 	module_add(setup, answer, report);
 	ports_add(setup, doc_get(answer, "blocked"), doc_get(doc, "peers"));
 }

@@ -111,6 +111,10 @@ finding_settings_conflict() {
 	advises 'make proxy_witness the same'
 	conf_clear 2
 	ended
+	on 2 "sed -i 's/use_lvmlockd = 1/use_lvmlockd = 0/' /etc/lvm/lvm.conf"
+	raised 'use_lvmlockd is 1 on n1, and 0 on n2'
+	on 2 "sed -i 's/use_lvmlockd = 0/use_lvmlockd = 1/' /etc/lvm/lvm.conf"
+	ended
 }
 
 finding_settings_differ() {
@@ -127,6 +131,11 @@ finding_boot_incomplete() {
 	on 2 systemctl -q disable --no-reload lvmlocks
 	raised 'not enabled: lvmlocks.service'
 	follow 2 systemctl
+	ended
+	on 2 'mkdir /run/corosync-qdevice
+		SYSTEMCTL_SKIP_SYSV=1 systemctl -q disable --no-reload corosync-qdevice'
+	raised 'not enabled: corosync-qdevice.service'
+	on 2 rmdir /run/corosync-qdevice
 	ended
 }
 
