@@ -52,6 +52,15 @@ user_start Requires=corosync.service After=corosync.service 'ExecStop=/bin/sleep
 	'ExecStopPost=/bin/touch /run/user-stopped'
 on 2 'systemctl stop corosync && test -e /run/user-stopped'
 check_inactive vg/data 2
+
+echo "== its start brings back what has stopped with it"
+on 2 systemctl start corosync
+units_active 2 cmirror-active cmirror-stop-check
+check_active vg/data 2
+
+echo "== lockspaces that were started by hand do not hold up its stop"
+on 2 'lvchange -aln vg/data && systemctl stop lvmlocks && vgchange --lockstart vg'
+on 2 timeout $((60 * RIG_SLOW)) systemctl stop corosync
 on 2 systemctl start corosync dlm lvmlocks clvmd
 units_active 2 cmirror-active cmirror-stop-check
 check_active vg/data 2
