@@ -16,7 +16,6 @@
 #define ARRAYS_SHOWN	6U
 #define LVS_SHOWN	3U
 #define NAMES_SHOWN	4U
-#define SLOW_NODES_MS	6000U	/* within the usual plugin timeout of 10 s */
 #define NICE		(-10)	/* as the workers that make the reports */
 
 struct printer {
@@ -290,12 +289,8 @@ int cluster_view_get(json_t **view, struct cm_errmsg *err)
 int cluster_view_await(json_t **view, struct cm_errmsg *err)
 {
 	json_auto_t *answers = NULL;
-	int r = cluster_ask(&answers, err);
+	int r = cluster_ask(&answers, err) ?: overview_ask_slow_nodes(CLVMD_SOCKET, &answers, err);
 
-	if (!r && overview_has_slow_node(answers)) {
-		json_decrefp(&answers);
-		r = overview_await(CLVMD_SOCKET, SLOW_NODES_MS, &answers, err);
-	}
 	if (!r)
 		*view = overview_merge(answers, (uint64_t)time(NULL));
 	return r;

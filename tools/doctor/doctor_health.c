@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* doctor_health.c - the problems of the cluster view, so that the doctor never says less. */
 #include <string.h>
+#include <time.h>
 
 #include "lib/daemon/paths.h"
 #include "lib/report/overview/overview.h"
@@ -19,13 +20,15 @@ static void entry_print(FILE *out, const char *key, const json_t *entry)
 
 int look_health(FILE *out)
 {
-	json_auto_t *view = NULL;
+	json_auto_t *answers = NULL, *view = NULL;
 	struct cm_errmsg err;
 
-	if (overview_get(CLVMD_SOCKET, 0, &view, &err)) {
+	if (overview_ask(CLVMD_SOCKET, 0, &answers, &err) ||
+	    overview_ask_slow_nodes(CLVMD_SOCKET, &answers, &err)) {
 		(void)fprintf(out, "%s\n", err.text);
 		return 1;
 	}
+	view = overview_merge(answers, (uint64_t)time(NULL));
 	(void)fprintf(out, "summary=%s\n", doc_text(view, "summary"));
 	DOC_EACH(vg, doc_get(view, "vgs"))
 		if (doc_get(vg, "fence_after") && !doc_number(vg, "fence_after"))

@@ -37,6 +37,9 @@ int overview_await(const char *socket, uint64_t wait_ms, json_t **out,
 		   struct cm_errmsg *err) CM_MUST_CHECK;
 /* Could waiting longer improve @answers? Not if a node is merely silent. Pure. */
 bool overview_has_slow_node(const json_t *answers);
+/* In that case, asks again for 6 s, and replaces *@answers. */
+int overview_ask_slow_nodes(const char *socket, json_t **answers,
+			    struct cm_errmsg *err) CM_MUST_CHECK;
 /* What happens without the nodes, PVs and @arrays of @losses, up to NULL. Pure. NULL with @err. */
 json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err);
 /*

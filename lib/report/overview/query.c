@@ -14,6 +14,7 @@
 #include "lib/report/reply.h"
 
 /* The rest of the 3 s is for merging and printing. */
+#define SLOW_NODES_MS	6000U	/* within the 10 s of the doctor, and of most monitoring plugins */
 #define NODES_MS	2300U	/* from the start of the command, clvmd waits for the nodes */
 #define REPLY_MS	250U	/* after that, we wait for clvmd */
 #define UNPACK_MS	400U
@@ -120,6 +121,14 @@ bool overview_has_slow_node(const json_t *answers)
 		if (doc_is(answer, "error", "slow") || doc_is(answer, "error", "late"))
 			return true;
 	return false;
+}
+
+int overview_ask_slow_nodes(const char *socket, json_t **answers, struct cm_errmsg *err)
+{
+	if (!overview_has_slow_node(*answers))
+		return 0;
+	json_decrefp(answers);
+	return overview_await(socket, SLOW_NODES_MS, answers, err);
 }
 
 int overview_get(const char *socket, uint64_t spent_ms, json_t **view, struct cm_errmsg *err)
