@@ -65,9 +65,16 @@ on 1 cmirrorctl policy vg --io-deadline 45
 on 1 "sed 's/^nodes:.*/& n3/; s,^luns:.*,& /dev/mapper/a2,; \$a fence n3: ip=bmc3' cluster.plan" |
 	on 3 -i 'cat > cluster.plan'
 pids=$(on_each '1 2' pidof corosync dlm_controld)
+check_refusal 3 'gfs2_jadd' cmirrorctl setup cluster.plan
+on 1 gfs2_jadd -q -j 1 -J 32 /srv/data
+check_refusal 3 'unmount and mount' cmirrorctl setup cluster.plan
+for n in 1 2; do
+	fs_stop $n
+	on $n 'umount /srv/data && mount /srv/data'
+done
 on 3 cmirrorctl setup cluster.plan
 [ "$pids" = "$(on_each '1 2' pidof corosync dlm_controld)" ] || die "a member has restarted"
-fs_write 3
+for n in 1 2 3; do fs_write $n; done
 fs_goes_on "with the third node"
 fs_stop 1 2 3
 on_all '! corosync-quorumtool -s | grep 2Node'
@@ -86,6 +93,7 @@ on 2 cp -p /root/authkey /etc/corosync/
 echo "== [$SECONDS s] the old nodes can fence the new one"
 crash 3
 wait_for 100 "fencing of node 3" fenced 3
+on_all "timeout $((60 * RIG_SLOW)) touch $fs_dir/recovered"
 fs_verify
 setup_gfs2_is_quiet
 on_all umount $fs_dir

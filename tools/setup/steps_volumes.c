@@ -9,6 +9,8 @@
 #include "tools/setup/settings.h"
 #include "tools/setup/steps.h"
 
+#define SPARE_JOURNALS	2U
+#define MIB_PER_JOURNAL	32U	/* four times the smallest journal */
 #define FIRST_NODE	1U	/* the one whose survey has read both ends of the LUNs */
 #define MOUNT_OPTIONS	"noatime,_netdev,nofail,x-systemd.device-timeout=0"
 
@@ -140,13 +142,21 @@ static const char *activation(const char *lv)
 	return text_printf("[ -b /dev/%s ] || lvchange -aly %s", lv, lv);
 }
 
+/* Spare ones let nodes be added without a remount, unless they would fill the file system. */
+static unsigned int journal_count(const struct layout *layout, const struct plan_file_system *fs)
+{
+	unsigned int count = layout->node_count + SPARE_JOURNALS;
+
+	return fs->size_mib >= (uint64_t)count * MIB_PER_JOURNAL ? count : layout->node_count;
+}
+
 /* A second run formats an LV that still has the tag, unless it was formatted by hand since. */
 static void gfs2_create(struct steps *steps, const struct plan_file_system *fs, const char *lv)
 {
 	const struct layout *layout = steps->layout;
 	const struct plan *plan = layout->plan;
 	const char *mkfs = text_printf("mkfs.gfs2 -q -O -K -p lock_dlm -t %s:%s -j %u /dev/%s",
-				       plan->cluster, fs->name, layout->node_count, lv);
+				       plan->cluster, fs->name, journal_count(layout, fs), lv);
 
 	if (!layout_lv_tags(layout, fs->name))
 		command_add(steps, FIRST_NODE, text_printf(
@@ -176,19 +186,23 @@ static void mount_add(struct steps *steps, host_set hosts, const char *lv, const
 				       at) });
 }
 
-/* New journals get the size of the first, but gfs2_jadd makes none below 32 MiB. */
-static void journals_add(struct steps *steps, host_set host, const char *at)
+/*
+ * GFS2 reads its list of journals only when it is mounted. If a node dies that has a later one, no
+ * node can replay it, and all wait for ever. A request to recover a journal shows whether this
+ * node knows it, and leaves one alone that is clean or in use.
+ */
+static void journals_check(struct steps *steps, host_set hosts, const char *at)
 {
 	unsigned int count = steps->layout->node_count;
 
 	step_add(steps, (struct step){
-		.hosts = host, .text = text_printf("make sure that %s has %u journals", at, count),
+		.hosts = hosts, .text = text_printf("find %u journals in %s", count, at),
 		.command = text_printf(
-			"d=$(mktemp -d); mount -t gfs2meta %s $d; "
-			"set -- $(stat -c %%s $d/jindex/journal*); umount $d; rmdir $d; "
-			"mib=$(($1 >> 20)); [ $mib -ge 32 ] || mib=32; "
-			"[ $# -ge %u ] || gfs2_jadd -j $((%u - $#)) -J $mib %s",
-			at, count, count, at) });
+			"id=$(grep -lx \"$(mountpoint -d %s)\" /sys/fs/gfs2/*/id); "
+			"! echo %u | LC_ALL=C tee \"${id%%id}lock_module/recover\" 2>&1 | "
+			"grep -q 'No such file'", at, count - 1),
+		.advice = text_printf("add one for each new node with gfs2_jadd -j 1 %s, and "
+				      "then unmount and mount it on each node in turn", at) });
 }
 
 static void file_systems_mount(struct steps *steps, const struct plan_file_system *fs, bool is_new)
@@ -205,7 +219,7 @@ static void file_systems_mount(struct steps *steps, const struct plan_file_syste
 	if (!is_new) {
 		mount_add(steps, mounted ? 0 : FIRST_NODE, lv, fs->mount_point);
 		mounted = mounted ?: FIRST_NODE;
-		journals_add(steps, hosts_first(mounted), fs->mount_point);
+		journals_check(steps, mounted, fs->mount_point);
 	}
 	mount_add(steps, hosts_all(layout) & ~mounted, lv, fs->mount_point);
 }
