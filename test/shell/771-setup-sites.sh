@@ -144,5 +144,6 @@ for fault in ${CM_FAULTS-$(printf '%s\n' east west hang split power | sample_kil
 	echo "== [$SECONDS s] $fault"
 	"fault_$fault"
 done
+guest_move 1
 on_all umount $fs_dir
 check_legs vg/data
