@@ -201,24 +201,29 @@ static void journals_check(struct steps *steps, host_set hosts, const char *at)
 			"id=$(grep -lx \"$(mountpoint -d %s)\" /sys/fs/gfs2/*/id); "
 			"! echo %u | LC_ALL=C tee \"${id%%id}lock_module/recover\" 2>&1 | "
 			"grep -q 'No such file'", at, count - 1),
-		.advice = text_printf("add one for each new node with gfs2_jadd -j 1 %s, and "
-				      "then unmount and mount it on each node in turn", at) });
+		.advice = text_printf("add one for each new node with gfs2_jadd -j 1 -J 32 %s, "
+				      "and then unmount and mount it on each node in turn", at) });
+}
+
+static host_set hosts_mounted(const struct layout *layout, const struct plan_file_system *fs)
+{
+	host_set mounted = 0;
+
+	EACH_OF(node, layout, node)
+		if (facts_have(node->facts, "mounts", fs->mount_point))
+			mounted |= host_of(layout, node);
+	return mounted;
 }
 
 static void file_systems_mount(struct steps *steps, const struct plan_file_system *fs, bool is_new)
 {
 	const struct layout *layout = steps->layout;
 	const char *lv = text_printf("%s/%s", layout->plan->vg, fs->name);
-	host_set mounted = 0;
+	host_set mounted = hosts_mounted(layout, fs);
 
-	EACH_OF(node, layout, node)
-		if (facts_have(node->facts, "mounts", fs->mount_point))
-			mounted |= host_of(layout, node);
-	if (mounted == hosts_all(layout))
-		return;
-	if (!is_new) {
-		mount_add(steps, mounted ? 0 : FIRST_NODE, lv, fs->mount_point);
-		mounted = mounted ?: FIRST_NODE;
+	if (!is_new && !mounted) {
+		mounted = FIRST_NODE;
+		mount_add(steps, mounted, lv, fs->mount_point);
 		journals_check(steps, mounted, fs->mount_point);
 	}
 	mount_add(steps, hosts_all(layout) & ~mounted, lv, fs->mount_point);
@@ -240,6 +245,10 @@ void steps_add_volumes(struct steps *steps)
 	EACH_OF(fs, plan, file_system)
 		if (is_unformatted(layout, fs))
 			gfs2_create(steps, fs, text_printf("%s/%s", plan->vg, fs->name));
+	/* Before fstab, with which a new node would mount at its next boot. */
+	EACH_OF(fs, plan, file_system)
+		if (hosts_mounted(layout, fs) != hosts_all(layout))
+			journals_check(steps, hosts_mounted(layout, fs), fs->mount_point);
 	EACH_OF(node, layout, node) {
 		const char *text = facts_file(node->facts, FSTAB);
 
