@@ -53,8 +53,8 @@ user_start Requires=corosync.service After=corosync.service 'ExecStop=/bin/sleep
 on 2 'systemctl stop corosync && test -e /run/user-stopped'
 check_inactive vg/data 2
 
-echo "== its start brings back what has stopped with it"
-on 2 systemctl start corosync
+echo "== the advised start of clvmd brings back what has stopped with it"
+on 2 'systemctl start corosync && systemctl start clvmd'
 units_active 2 cmirror-active cmirror-stop-check
 check_active vg/data 2
 
