@@ -13,8 +13,9 @@
 #include "lib/report/overview/packing.h"
 #include "lib/report/reply.h"
 
-/* The rest of the 3 s is for merging and printing. */
 #define SLOW_NODES_MS	6000U	/* within the 10 s of the doctor, and of most monitoring plugins */
+
+/* The rest of the 3 s is for merging and printing. */
 #define NODES_MS	2300U	/* from the start of the command, clvmd waits for the nodes */
 #define REPLY_MS	250U	/* after that, we wait for clvmd */
 #define UNPACK_MS	400U
