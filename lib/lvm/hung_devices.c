@@ -2,6 +2,7 @@
 #include "lib/lvm/hung_devices.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <sched.h>
@@ -15,15 +16,22 @@
 
 #include "base/clock.h"
 #include "base/dev_number.h"
+#include "base/file.h"
+#include "base/process.h"
+#include "lib/lvm/reap.h"
 
 /* An entry is a symbolic link from MAJOR:MINOR to "HIDE_MS KNOWN_MS EXPIRY_MS". */
 #define HUNG_DIR	CM_RUN_DIR "/hung"
 #define COVER_FILE	CM_RUN_DIR "/hung-cover"
+#define WATCHED_FILE	"hung-watched"	/* "EXPIRY_MS MAJOR:MINOR ..." */
 #define MODE_VARIABLE	"CMIRROR_HUNG_DEVICES"
 #define PIN_VARIABLE	"CMIRROR_HUNG_PINNED_BY"
 #define LIFE_MS		30000U
 #define POLL_MS		100
 #define COVERS_MAX	1024U
+#define PROBE_BYTES	4096
+#define PROBE_GAP_MS	200U
+#define LISTING_MS	15000U	/* after which the monitor is not going to list it */
 
 struct path {
 	char text[sizeof(HUNG_DIR) + 32];
@@ -116,6 +124,70 @@ bool hung_devices_review(void)
 	return has_entries;
 }
 
+void hung_devices_watch(const char *devs)
+{
+	if (*devs)
+		(void)file_printf(CM_RUN_DIR, WATCHED_FILE, FILE_CACHED, "%" PRIu64 "%s\n",
+				  cm_clock_ms() + LIFE_MS, devs);
+	else
+		(void)unlink(CM_RUN_DIR "/" WATCHED_FILE);
+}
+
+static uint32_t unlisted_get(dev_t dev[COVERS_MAX])
+{
+	char *text = file_text(CM_RUN_DIR "/" WATCHED_FILE), *rest;
+	uint32_t count = 0;
+
+	if (text && strtoull(text, &rest, 10) > cm_clock_ms())
+		while (count < COVERS_MAX && (dev[count] = cm_dev_parse(rest, &rest)))
+			count += !hung_device_is_listed(dev[count]);
+	free(text);
+	return count;
+}
+
+static _Noreturn void probes_run(const dev_t *dev, uint32_t count)
+{
+	_Alignas(PROBE_BYTES) char block[PROBE_BYTES];
+
+	for (uint32_t i = 0; i < count; i++) {
+		int fd = open(path_of("/dev/block", dev[i]).text, O_RDONLY | O_DIRECT);
+
+		if (fd < 0)
+			continue;
+		(void)!read(fd, block, sizeof(block));
+		(void)close(fd);
+	}
+	_exit(0);
+}
+
+static bool is_any_listed(const dev_t *dev, uint32_t count)
+{
+	while (count && !hung_device_is_listed(dev[count - 1]))
+		count--;
+	return count;
+}
+
+void hung_devices_probe(void)
+{
+	uint64_t end_ms = cm_clock_ms() + LISTING_MS;
+	static uint64_t due_ms;
+	dev_t dev[COVERS_MAX];
+	uint32_t count;
+	pid_t pid;
+
+	if (getenv(MODE_VARIABLE) || cm_clock_ms() < due_ms)
+		return;
+	count = unlisted_get(dev);
+	pid = count ? process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT),
+						     .name = "cm-pv-probe" }) : -1;
+	if (!pid)
+		probes_run(dev, count);
+	while (pid > 0 && !reap_until(pid, cm_clock_ms() + POLL_MS, NULL) &&
+	       !is_any_listed(dev, count) && cm_clock_ms() < end_ms)
+		;
+	due_ms = cm_clock_ms() + PROBE_GAP_MS;
+}
+
 void hung_devices_mode_set(enum hung_mode mode)
 {
 	(void)setenv(MODE_VARIABLE, mode == HUNG_READ_ALL ? "read" : "hide", 1);
@@ -162,6 +234,7 @@ void hung_devices_hide(void)
 	dev_t dev[COVERS_MAX];
 	uint32_t count;
 
+	hung_devices_probe();
 	/* More devices may have been listed during the wait. */
 	for (uint32_t i = count = entries_list(dev); i--;)
 		(void)hung_device_is_hidden(dev[i]);

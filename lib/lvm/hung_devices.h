@@ -4,7 +4,7 @@
  *
  * A process that reads such a disk cannot even be killed. clvmd's monitor therefore lists them in
  * /run, each with the time from which it counts as missing; readers wait until then. An entry
- * expires unless it is renewed. This needs only the C library, and one system call without entries.
+ * expires unless it is renewed. Without entries or a deadline, a reader makes two system calls.
  */
 #ifndef CM_LVM_HUNG_DEVICES_H
 #define CM_LVM_HUNG_DEVICES_H
@@ -25,6 +25,8 @@ bool hung_device_is_listed(dev_t dev);
 void hung_device_clear(dev_t dev);
 /* Removes the expired entries. Returns whether any others are left. */
 bool hung_devices_review(void);
+/* The PVs that it would list soon after they stall, each as " MAJOR:MINOR". This expires too. */
+void hung_devices_watch(const char *devs);
 
 /* ---- readers ---- */
 enum hung_mode {
@@ -34,11 +36,17 @@ enum hung_mode {
 
 /* For this process and its children. */
 void hung_devices_mode_set(enum hung_mode mode);
+/*
+ * The list lags behind a stall by some seconds. So this reads the watched PVs in a child, and waits
+ * until they answer or one of them is listed.
+ */
+void hung_devices_probe(void);
 /* Waits while that is undecided. */
 bool hung_device_is_hidden(dev_t dev);
 /*
- * Before LVM runs in this process; waits likewise. LVM has no option that excludes a device beside
- * the administrator's filters or devices file, so this covers their nodes in a mount namespace.
+ * Before LVM runs in this process; probes, and waits likewise. LVM has no option that excludes a
+ * device beside the administrator's filters or devices file, so this covers their nodes in a mount
+ * namespace.
  */
 void hung_devices_hide(void);
 

@@ -13,6 +13,7 @@
 
 #include "base/buf.h"
 #include "lib/device/pvdev.h"
+#include "lib/lvm/hung_devices.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/metadata/vgtext_area.h"
@@ -148,6 +149,7 @@ static int device_search(const struct vgtext_pv *pv, struct search *search, stru
 	off_t end;
 	int r, one;
 
+	hung_devices_probe();
 	r = pvdev_open(pv->path, pv->uuid, head, &dev.fd, err);
 	if (r)
 		return r;

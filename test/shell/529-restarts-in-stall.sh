@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# With a deadline, a node boots, and clvmd restarts, while an array hangs. A VG that lies wholly
-# on a hung array does not stop the commands for this one.
+# With a deadline, commands start, a node boots, and clvmd restarts, while an array hangs. A VG that
+# lies wholly on a hung array does not stop the commands for this one.
 # long
 # subjects: arrays module stalls
 # rig: pair-arrays --module all --script-time 600
@@ -24,7 +24,12 @@ soon 1 lvs vg
 array_continue c 1
 wait_for 30 "its return" on 1 vgremove -qq scratch
 
-array_hang b
+echo "== commands that start before the monitor has noticed the stall"
+stall='dmsetup suspend --noflush --nolockfs under-b'
+bg 2 report "$stall && lvs vg"
+soon 1 "$stall && lvcreate -y -m1 -L 4M -n early vg"
+bg_wait report 15
+soon 1 lvremove -y vg/early
 soon 2 "$(block_write before 1)"
 mark_wait
 

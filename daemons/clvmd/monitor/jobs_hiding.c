@@ -4,7 +4,10 @@
  * LUNs of their array, so those are read too while a PV hangs.
  */
 #include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <sys/param.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -23,6 +26,29 @@
 #define PATIENCE_MS	5000U
 #define HUNG_ROUNDS	3U
 
+/* LVM scans the PVs of all VGs, so one deadline is enough. */
+static void watched_publish(const struct model *model)
+{
+	const struct model_vg *vg;
+	const struct model_pv *pv;
+	bool has_deadline = false;
+	char *devs = NULL;
+	size_t len;
+	FILE *out = open_memstream(&devs, &len);
+
+	if (!out)
+		return;
+	dm_list_iterate_items(vg, &model->vgs) {
+		has_deadline |= vg->deadline_s != 0;
+		dm_list_iterate_items(pv, &vg->pvs)
+			if (pv->dev)
+				(void)fprintf(out, " %u:%u", major(pv->dev), minor(pv->dev));
+	}
+	if (!fclose(out))
+		hung_devices_watch(has_deadline ? devs : "");
+	free(devs);
+}
+
 int job_hide_pvs(struct job_run *run)
 {
 	const struct model *model = run->model;
@@ -39,6 +65,7 @@ int job_hide_pvs(struct job_run *run)
 		}
 	}
 	(void)hung_devices_review();
+	watched_publish(model);
 	if (!model->hung_pvs)	/* readers must not wait for another run */
 		known_ms = NEVER;
 	return file_printf(CM_RUN_DIR, HIDE_FILE, FILE_CACHED, "%llu\n",

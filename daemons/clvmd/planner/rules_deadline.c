@@ -14,6 +14,7 @@
 #define SCAN_GAP_MS	10000U
 #define RELEASES_GAP_MS	2000U
 #define RELEASES_MS	30000U
+#define WATCHED_MS	5000U
 
 void rule_guards(struct plan *plan, struct model_lv *lv)
 {
@@ -192,7 +193,8 @@ void rule_deadline(struct plan *plan)
 	if (has_deadline)
 		(void)job_follow(&plan->schedule, &model->releases, model->cluster_changes + 1,
 				 (struct cadence){ RELEASES_GAP_MS, 0, RELEASES_MS });
-	(void)job_follow(&plan->schedule, &model->hide_pvs, input, (struct cadence){ 0, 0, NEVER });
+	(void)job_follow(&plan->schedule, &model->hide_pvs, input + has_deadline,
+			 (struct cadence){ 0, 0, has_deadline ? WATCHED_MS : NEVER });
 	if (model->hung_pvs)
 		(void)job_follow(&plan->schedule, &model->hide_luns, model->hung_pvs,
 				 (struct cadence){ 0, 0, SCAN_GAP_MS });
