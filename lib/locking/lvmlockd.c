@@ -3,11 +3,13 @@
 #include "lib/locking/lvmlockd.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
@@ -84,6 +86,15 @@ static int exchange(int fd, const char *request, size_t len_bytes, struct lvmloc
 	return lvmlockd_reply_parse(buf, reply) ? protocol_error(err, -EPROTO) : 0;
 }
 
+void lvmlockd_lv_note(const char *vg_name, const char *lv_uuid)
+{
+	char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), LVMLOCKD_NAMES_DIR "/%s:%s", vg_name, lv_uuid);
+	if (mknod(path, S_IFREG | 0600, 0) && errno == ENOENT && !mkdir(LVMLOCKD_NAMES_DIR, 0700))
+		(void)mknod(path, S_IFREG | 0600, 0);
+}
+
 /* One question on an open connection. */
 static int ask_on(int fd, const char *request, const char *mode, const char *opts,
 		  const struct lvmlockd_lv *lv, struct lvmlockd_reply *reply, struct cm_errmsg *err)
@@ -96,6 +107,8 @@ static int ask_on(int fd, const char *request, const char *mode, const char *opt
 			   lv->lv_name ? lv->lv_name : "");
 		return len;
 	}
+	if (lv && lv->lv_uuid)
+		lvmlockd_lv_note(lv->vg_name, lv->lv_uuid);
 	r = exchange(fd, msg, (size_t)len, reply, err);
 	return r || reply->is_ok ? r : protocol_error(err, -EPROTO);
 }
@@ -225,6 +238,20 @@ int lvmlockd_query_lv_on(int *fd, const struct lvmlockd_lv *lv, enum lvmlockd_mo
 		: !strcmp(reply.mode, "ex") ? LVMLOCKD_EX
 					    : LVMLOCKD_UN;
 	return 0;
+}
+
+/* "free_lv" would drop a held lock too. */
+int lvmlockd_lv_forget(const struct lvmlockd_lv *lv, struct cm_errmsg *err)
+{
+	enum lvmlockd_mode mode = LVMLOCKD_UN;
+	struct lvmlockd_reply reply;
+	int fd = -1, r = lvmlockd_query_lv_on(&fd, lv, &mode, err);
+
+	if (!r)
+		r = mode != LVMLOCKD_UN ? -EBUSY : ask_on(fd, "free_lv", NULL, NULL, lv, &reply, err);
+	if (fd >= 0)
+		(void)close(fd);
+	return r;
 }
 
 /* ---- the lock of a VG ---- */

@@ -73,6 +73,17 @@ int lvmlockd_vg_hold(const char *vg_name, const char *vg_lock_args, enum lvmlock
 /* Give it back and close @fd. */
 void lvmlockd_vg_release(const char *vg_name, const char *vg_lock_args, int fd);
 
+/*
+ * lvmlockd 2.03.16 keeps a record and a DLM lock for each LV that it was ever asked about. Its own
+ * list of them is unsafe to request while locks change, so each request here leaves an empty file
+ * VG:UUID in this directory.
+ */
+#define LVMLOCKD_NAMES_DIR CM_RUN_DIR "/lock-names"
+/* The same for a lock that plain LVM may request. */
+void lvmlockd_lv_note(const char *vg_name, const char *lv_uuid);
+/* Ends that record, for an LV that is gone. Errors as above; -EBUSY if this host holds the lock. */
+int lvmlockd_lv_forget(const struct lvmlockd_lv *lv, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* Is the VG's lockspace started on this host? Errors as above without -ENOLCK. */
 int lvmlockd_vg_started(const char *vg_name, bool *is_started, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Starts it, unless it is started, and waits for that. Errors as above. */

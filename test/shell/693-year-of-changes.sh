@@ -1,54 +1,103 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# LVs are created, get a snapshot, move to the other node and are removed, CM_CYCLES times. Arrays
-# and a node are away for part of that. Nothing grows between the first tenth and the end, and the
-# loss of a site then needs no force.
+# CM_CYCLES LVs are created, get a snapshot, move to the other node and are removed. Half of them
+# are mirrors with mirrored snapshots, and the others are linear. Arrays and a node are away for part
+# of that. Nothing grows between the first tenth and the end, and the loss of a site needs no force.
 # long
 # subjects: arrays scale snapshots
 # rig: pair-arrays --module all --mem 512M --script-time 60000
 . "$RIG_SRC/test/shell/lib/stored.sh"
 
 cycles=${CM_CYCLES:-20}
-[[ $cycles =~ ^[1-9][0-9]*0$ ]] || die "CM_CYCLES: a multiple of 10, not '$cycles'"
+[[ $cycles =~ ^[1-9][0-9]*$ ]] && ((cycles % 20 == 0)) ||
+	die "CM_CYCLES: a multiple of 20, not '$cycles'"
 tenth=$((cycles / 10))
+disks=$((cycles % 100 ? 1 : 5))
 cycle=0
 
 # timed NAME NODE COMMAND...
 timed() {
 	local start=${EPOCHREALTIME/./}
-	on "${@:2}"
-	echo "$1 $(((${EPOCHREALTIME/./} - start) / 1000))" >> "$RIG_DIR/times"
+	on "${@:2}" || return
+	echo "$kind-$1 $(((${EPOCHREALTIME/./} - start) / 1000))" >> "$RIG_DIR/times"
 }
 
 times_report() {
-	echo "mean times in ms, $1: $(awk '{ sum[$1] += $2; n[$1]++ }
+	echo "mean times in ms for guests with $disks disks, $1: $(awk '{ sum[$1] += $2; n[$1]++ }
 		END { for (name in n) printf "%s %d\n", name, sum[name] / n[name] }' \
 		"$RIG_DIR/times" | sort | xargs)"
 }
 
-# lv_cycle FROM TO: as a guest that migrates. They are the same node while the other is down.
-lv_cycle() {
-	local lv=disk$((++cycle))
-	timed create "$1" lvcreate -qq -y -L 4M -n $lv vg
-	fill "$1" $lv "old$cycle"
-	timed snapshot "$1" lvcreate -qq -s -L 4M -n nightly$cycle vg/$lv
-	on "$1" "dd if=/dev/urandom of=/dev/vg/$lv bs=64k count=1 oflag=direct status=none"
-	timed activate "$2" lvchange -qq -ay vg/$lv
-	[ "$1" = "$2" ] || timed deactivate "$1" lvchange -qq -an vg/$lv
-	holds "$2" nightly$cycle "old$cycle"
-	timed remove-snapshot "$2" lvremove -qq -y vg/nightly$cycle
-	timed remove "$2" lvremove -qq -y vg/$lv
+# These run in a node, and take WORD VG/LV...
+blocks_write() {
+	local lv
+	for lv in "${@:2}"; do
+		dd of="/dev/$lv" bs=4k conv=sync oflag=direct status=none <<< "$1 $lv" || return
+	done
+}
+snapshots_hold() {
+	local lv text
+	for lv in "${@:2}"; do
+		read -r text < <(dd if="/dev/${lv}_nightly" bs=4k count=1 iflag=direct status=none)
+		[ "$text" = "$1 $lv" ] || { echo "the snapshot of $lv has '$text'"; return 1; }
+	done
+}
+in_node() { on "$1" "$(declare -f "$2"); ${*:2}"; }
+
+# snapshots_take NODE VG/LV...: one by one, or on node 2 as a set.
+snapshots_take() {
+	local lv
+	if [[ $1 == 2 && $# -gt 2 ]]; then
+		timed snapshot-set "$1" lvcreate -qq -s -L 4M -n nightly "${@:2}"
+		return
+	fi
+	for lv in "${@:2}"; do
+		timed snapshot "$1" lvcreate -qq -s -L 4M -n "${lv#*/}_nightly" "$lv" || return
+	done
 }
 
-# cycles_run COUNT
-cycles_run() {
-	local i from
-	: > "$RIG_DIR/times"
-	for ((i = 0; i < $1; i++)); do
-		from=$((1 + cycle % 2))
-		if alive 2; then lv_cycle $from $((3 - from)); else lv_cycle 1 1; fi
+# guest_cycle FROM TO VG/LV...: a guest migrates. The nodes are the same while the other is down.
+guest_cycle() {
+	local lv lvs=("${@:3}")
+	for lv in "${lvs[@]}"; do
+		timed create "$1" lvcreate -qq -y -asy -L 4M -n "${lv#*/}" "${lv%/*}" || return
 	done
-	echo "$cycle of $cycles cycles"
+	in_node "$1" blocks_write old "${lvs[@]}" &&
+		snapshots_take "$1" "${lvs[@]}" &&
+		in_node "$1" blocks_write new "${lvs[@]}" &&
+		timed activate "$2" lvchange -qq -asy "${lvs[@]}" &&
+		{ [ "$1" = "$2" ] || timed deactivate "$1" lvchange -qq -an "${lvs[@]}"; } &&
+		in_node "$2" snapshots_hold old "${lvs[@]}" &&
+		timed remove-snapshots "$2" lvremove -qq -y "${lvs[@]/%/_nightly}" &&
+		timed remove "$2" lvremove -qq -y "${lvs[@]}"
+}
+
+# guests_run VG NODE LVS. A failure counts at the end, so that it does not cost hours of the test.
+guests_run() {
+	local first from=$2 to lvs kind=${1/vg/mirror}
+	for ((first = cycle + 1; first <= cycle + $3; first += disks)); do
+		mapfile -t lvs < <(seq -f "$1/disk%.0f" $first $((first + disks - 1)))
+		to=$((3 - from))
+		alive 2 || from=1 to=1
+		guest_cycle $from $to "${lvs[@]}" || {
+			echo "$(date +%T) FAILED: the cycle of ${lvs[*]}" | tee -a "$RIG_DIR/failed"
+			on_all lvchange -qq -an "${lvs[@]}" || :
+			on 1 lvremove -qq -y "${lvs[@]}" || :
+		}
+		from=$to
+	done
+}
+
+# cycles_run COUNT: half of them in each VG, at the same time.
+cycles_run() {
+	local other
+	: > "$RIG_DIR/times"
+	guests_run linear 2 $(($1 / 2)) &
+	other=$!
+	guests_run vg 1 $(($1 / 2))
+	wait $other
+	cycle=$((cycle + $1))
+	echo "$(date +%T) $cycle of $cycles cycles"
 }
 
 # outage ARRAY COUNT
@@ -71,7 +120,7 @@ usage_print() {
 		echo "files:$dir $(find "$dir" -xdev ! -type d ! -name 'flagged-*' | wc -l) 2"
 	done
 	echo "archives $(find /etc/lvm/archive -type f | wc -l) 10"
-	echo "metadata-bytes $(vgcfgbackup -qq -f /tmp/text vg && wc -c < /tmp/text) 128"
+	echo "metadata-bytes $(vgcfgbackup -qq -f /tmp/text-%s && cat /tmp/text-* | wc -c) 256"
 	echo "lvm-locks $(lvmlockctl --info | grep -c '^L[KW] ') 0"
 	echo "dm-devices $(dmsetup ls | wc -l) 0"
 	echo "proxy-logs $(cmirrorctl dump | sed -n 's/^proxy_logs=//p') 0"
@@ -95,8 +144,14 @@ usage_read() {
 }
 
 has_only_guest() {
-	[ "$(witnesses 1 | wc -l) $(witnesses 2 | wc -l) $(proxy_logs 2)" = '1 0 1' ] &&
-		! on_all ls /run/cmirror/clvmd | grep '^LVM-' | grep -vF "$guest_id" | has .
+	on_all 'lvmlockctl --info > /tmp/locks && [ $(grep -c "^LK LV" /tmp/locks) -le 2 ]' &&
+		[ "$(witnesses 1 | wc -l) $(witnesses 2 | wc -l) $(proxy_logs 2)" = '1 0 1' ] &&
+		! on_all ls /run/cmirror/clvmd | grep LVM- | grep -vF "$guest_id" | has .
+}
+
+settle() {
+	wait_for 120 'the end of the removed LVs' has_only_guest
+	wait_for 30 'good health' on_all cmirrorctl health --cluster
 }
 
 has_not_grown() {
@@ -117,15 +172,20 @@ settings() {
 
 settings '1 2'
 arrays_vg a b
-on 1 'cmirrorctl policy vg --mirrors 1 --activation local && lvcreate -qq -L 4M -n guest vg'
+array_create c
+on 1 vgcreate -qq --shared linear /dev/mapper/c
+on 2 vgchange -qq --lock-start linear
+on 1 cmirrorctl policy linear --activation local
+on 1 cmirrorctl policy vg --mirrors 1 --activation local
+on 1 lvcreate -qq -L 4M -n guest vg
 guest_id=$(on 1 lvs --noheadings -o lv_uuid vg/guest | tr -d ' -')
 
 echo "== the first tenth, after an outage that creates what a node needs once for it"
-outage b 2
+outage b $((2 * disks))
 cycle=0
 cycles_run $tenth
 times_report 'first tenth'
-wait_for 120 'the end of the removed LVs' has_only_guest
+settle
 usage_read > "$RIG_DIR/usage-first"
 
 echo "== outages"
@@ -134,7 +194,8 @@ outage b $tenth
 cycles_run $tenth
 crash_fenced 2
 cycles_run $((2 * tenth))
-arrays_boot 2 a b
+arrays_boot 2 a b c
+on 2 vgchange -qq --lock-start linear
 settings 2
 cycles_run $tenth
 outage a $tenth
@@ -143,10 +204,9 @@ cycles_run $tenth
 echo "== the last tenth"
 cycles_run $tenth
 times_report 'last tenth'
-wait_for 120 'the end of the removed LVs' has_only_guest
-wait_for 20 'the usage of the first tenth' has_not_grown
+settle
+(wait_for 20 'the usage of the first tenth' has_not_grown) || echo growth >> "$RIG_DIR/failed"
 join <(sort "$RIG_DIR/usage-first") <(sort "$RIG_DIR/usage-end") | awk '{ print $1, $2, $4 }'
-wait_for 30 'good health' on 2 cmirrorctl health --cluster
 
 echo "== node 1 and its array are lost"
 fill 1 guest last
@@ -157,3 +217,4 @@ holds 2 guest last
 array_restore a
 legs_wait 'current current' vg/guest
 wait_for 90 'clean metadata' is_whole
+[ ! -e "$RIG_DIR/failed" ] || die "$(< "$RIG_DIR/failed")"

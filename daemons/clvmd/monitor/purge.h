@@ -25,6 +25,7 @@ struct purge {
 	json_t *vg_names;	/* sets of what exists, or may return */
 	json_t *pvs;		/* each as its UUID, its pv_key() and its pv_number() */
 	struct dm_hash_table *lvs;	/* by disk_uuid_hash() of the dm UUID */
+	json_t *lv_uuids;
 	bool knows_all_vgs;	/* otherwise the two sets may lack some */
 	bool are_vgs_complete;
 };

@@ -20,6 +20,7 @@
 #include "lib/daemon/file_lock.h"
 #include "lib/daemon/scrub_store.h"
 #include "lib/device/pv_binding.h"
+#include "lib/locking/lvmlockd.h"
 
 #define YOUNG_S		30
 #define TEMPORARY_S	3600		/* its process may be in another pid namespace */
@@ -63,6 +64,21 @@ static bool pv_has_ended(const struct purge *purge, const struct found *file)
 static bool pv_uuid_has_ended(const struct purge *purge, const struct found *file)
 {
 	return strlen(file->key) == MIR_UUID_BYTES - 1 && pv_has_ended(purge, file);
+}
+
+/* The key is VG:UUID, of an LV or a PV. An origin's second lock has an underscore for a dash. */
+static bool lock_has_ended(const struct purge *purge, const struct found *file)
+{
+	char *uuid = strdupa(file->key), *name = strsep(&uuid, ":");
+	const struct model_vg *vg;
+
+	if (uuid && strchr(uuid, '_'))
+		*strchr(uuid, '_') = '-';
+	dm_list_iterate_items(vg, &purge->model->vgs)
+		if (uuid && !strcmp(vg->name, name))
+			return purge_vg_standing(purge, vg->uuid) == VG_COMPLETE &&
+			       !doc_get(purge->lv_uuids, uuid) && !doc_get(purge->pvs, uuid);
+	return purge->knows_all_vgs && !doc_get(purge->vg_names, name);
 }
 
 /* The key is LOCKSPACE-INODE, with the inode of clvmd's socket. */
@@ -141,6 +157,19 @@ static bool record_files_remove(const struct found *file)
 	return true;
 }
 
+/* A lockspace that is not started has no records. After an error, the hourly run tries again. */
+static bool lock_record_remove(const struct found *file)
+{
+	char *uuid = strdupa(file->key), *name = strsep(&uuid, ":");
+	struct cm_errmsg ignored;
+	int r = lvmlockd_lv_forget(&(struct lvmlockd_lv){ .vg_name = name, .lv_uuid = uuid },
+				   &ignored);
+
+	if (!r || r == -ENOLCK)
+		(void)unlink(file->path);
+	return true;
+}
+
 /* ---- the kinds of files ---- */
 
 struct kind {
@@ -153,6 +182,7 @@ struct kind {
 
 static const struct kind kinds[] = {
 	{ RECORD_DIR "/LVM-*", lv_has_ended, record_files_remove },
+	{ LVMLOCKD_NAMES_DIR "/*", lock_has_ended, lock_record_remove },
 	KIND(FORMER_MIRROR_DIR "/LVM-*", lv),
 	KIND(CM_RUN_DIR "/discards/LVM-*", lv),
 	KIND(CM_RUN_DIR "/scrub-reasons/LVM-*", lv),

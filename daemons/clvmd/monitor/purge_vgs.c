@@ -10,6 +10,7 @@
 #include "daemons/clvmd/survey/shared_vgs.h"
 #include "lib/device/pv_binding.h"
 #include "lib/format/pv_number.h"
+#include "lib/locking/lvmlockd.h"
 #include "lib/metadata/metadata_copies.h"
 #include "lib/metadata/vg_model.h"
 
@@ -66,7 +67,7 @@ static void pv_add(struct purge *purge, const char *uuid)
 /* ---- the started VGs ---- */
 
 /* Hidden LVs too, because a log is one. Returns whether that was all. */
-static bool lvs_add(struct purge *purge, const struct vg_model *text)
+static bool lvs_add(struct purge *purge, const char *vg_name, const struct vg_model *text)
 {
 	struct cm_errmsg ignored;
 	struct mir_src src = text->src;
@@ -81,6 +82,9 @@ static bool lvs_add(struct purge *purge, const struct vg_model *text)
 		if (mir_src_uuid(&src, lv, uuid) ||
 		    mir_src_dm_names(&src, lv->key, uuid, &dm_name, &dm_uuid))
 			return false;
+		doc_set_add(purge->lv_uuids, uuid);
+		if (dm_config_find_node(lv->child, "lock_args"))
+			lvmlockd_lv_note(vg_name, uuid);
 		hash = disk_uuid_hash(dm_uuid);
 		if (!dm_hash_insert_binary(purge->lvs, &hash, sizeof(hash), purge))
 			return false;
@@ -98,7 +102,7 @@ static bool text_add(struct purge *purge, const struct metadata_copies *copies)
 
 	if (!text)
 		return false;
-	is_complete = lvs_add(purge, text);
+	is_complete = lvs_add(purge, copies->vg_name, text);
 	for_each_pv(pv, text) {
 		const struct metadata_copy *copy = metadata_copies_find(copies, pv->uuid);
 
@@ -172,6 +176,7 @@ int purge_vgs_read(struct purge *purge)
 	purge->vgs = json_object();
 	purge->vg_names = json_object();
 	purge->pvs = json_object();
+	purge->lv_uuids = json_object();
 	purge->lvs = dm_hash_create(HASH_SLOTS);
 	if (!purge->lvs)
 		return -ENOMEM;
