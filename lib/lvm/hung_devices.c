@@ -31,7 +31,10 @@
 #define COVERS_MAX	1024U
 #define PROBE_BYTES	4096
 #define PROBE_GAP_MS	200U
+#define RECENT_MAX	61U
 #define LISTING_MS	15000U	/* after which the monitor is not going to list it */
+
+static bool are_probes_disabled;
 
 struct path {
 	char text[sizeof(HUNG_DIR) + 32];
@@ -133,14 +136,34 @@ void hung_devices_watch(const char *devs)
 		(void)unlink(CM_RUN_DIR "/" WATCHED_FILE);
 }
 
-static uint32_t unlisted_get(dev_t dev[COVERS_MAX])
+void hung_devices_probes_disable(void)
+{
+	are_probes_disabled = true;
+}
+
+/* Whether @dev has not been probed just now, which it then counts as. */
+static bool probe_claim(dev_t dev)
+{
+	static struct { dev_t dev; uint64_t due_ms; } recent[RECENT_MAX];
+	uint32_t slot = (major(dev) + minor(dev)) % RECENT_MAX;
+
+	if (recent[slot].dev == dev && cm_clock_ms() < recent[slot].due_ms)
+		return false;
+	recent[slot].dev = dev;
+	recent[slot].due_ms = cm_clock_ms() + PROBE_GAP_MS;
+	return true;
+}
+
+static uint32_t due_list(const char *path, dev_t dev[COVERS_MAX])
 {
 	char *text = file_text(CM_RUN_DIR "/" WATCHED_FILE), *rest;
 	uint32_t count = 0;
+	struct stat st;
 
-	if (text && strtoull(text, &rest, 10) > cm_clock_ms())
+	if (text && strtoull(text, &rest, 10) > cm_clock_ms() && !(path && stat(path, &st)))
 		while (count < COVERS_MAX && (dev[count] = cm_dev_parse(rest, &rest)))
-			count += !hung_device_is_listed(dev[count]);
+			count += (!path || dev[count] == st.st_rdev) &&
+				 !hung_device_is_listed(dev[count]) && probe_claim(dev[count]);
 	free(text);
 	return count;
 }
@@ -167,17 +190,17 @@ static bool is_any_listed(const dev_t *dev, uint32_t count)
 	return count;
 }
 
-void hung_devices_probe(void)
+void hung_devices_probe(const char *path)
 {
 	uint64_t end_ms = cm_clock_ms() + LISTING_MS;
-	static uint64_t due_ms;
+	const char *mode = getenv(MODE_VARIABLE);
 	dev_t dev[COVERS_MAX];
 	uint32_t count;
 	pid_t pid;
 
-	if (getenv(MODE_VARIABLE) || cm_clock_ms() < due_ms)
+	if (are_probes_disabled || (mode && !strcmp(mode, "read")))
 		return;
-	count = unlisted_get(dev);
+	count = due_list(path, dev);
 	pid = count ? process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT),
 						     .name = "cm-pv-probe" }) : -1;
 	if (!pid)
@@ -185,7 +208,6 @@ void hung_devices_probe(void)
 	while (pid > 0 && !reap_until(pid, cm_clock_ms() + POLL_MS, NULL) &&
 	       !is_any_listed(dev, count) && cm_clock_ms() < end_ms)
 		;
-	due_ms = cm_clock_ms() + PROBE_GAP_MS;
 }
 
 void hung_devices_mode_set(enum hung_mode mode)
@@ -234,7 +256,7 @@ void hung_devices_hide(void)
 	dev_t dev[COVERS_MAX];
 	uint32_t count;
 
-	hung_devices_probe();
+	hung_devices_probe(NULL);
 	/* More devices may have been listed during the wait. */
 	for (uint32_t i = count = entries_list(dev); i--;)
 		(void)hung_device_is_hidden(dev[i]);

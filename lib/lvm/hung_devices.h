@@ -37,10 +37,12 @@ enum hung_mode {
 /* For this process and its children. */
 void hung_devices_mode_set(enum hung_mode mode);
 /*
- * The list lags behind a stall by some seconds. So this reads the watched PVs in a child, and waits
- * until they answer or one of them is listed.
+ * The list lags behind a stall by some seconds. So this has a child read @path if it is a watched
+ * PV, or with NULL all of them. It waits until they answer or one of them is listed.
  */
-void hung_devices_probe(void);
+void hung_devices_probe(const char *path);
+/* For a process with threads. */
+void hung_devices_probes_disable(void);
 /* Waits while that is undecided. */
 bool hung_device_is_hidden(dev_t dev);
 /*

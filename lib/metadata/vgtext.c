@@ -149,7 +149,7 @@ static int device_search(const struct vgtext_pv *pv, struct search *search, stru
 	off_t end;
 	int r, one;
 
-	hung_devices_probe();
+	hung_devices_probe(pv->path);
 	r = pvdev_open(pv->path, pv->uuid, head, &dev.fd, err);
 	if (r)
 		return r;

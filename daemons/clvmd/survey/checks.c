@@ -20,6 +20,7 @@
 #include "base/clock.h"
 #include "base/process.h"
 #include "base/sysfs.h"
+#include "lib/lvm/hung_devices.h"
 
 #define ANSWER_FD	3
 #define ANSWER_BYTES	65536
@@ -80,6 +81,7 @@ static _Noreturn void child_run(const struct checks *checks)
 	files.rlim_cur = files.rlim_max;	/* two for each PV */
 	(void)setrlimit(RLIMIT_NOFILE, &files);
 	(void)mallopt(M_ARENA_MAX, 1);
+	hung_devices_probes_disable();
 	(void)mkdir(checks->lock_dir, 0700);
 	for (struct check *check = checks->first; check; check = check->next)
 		check->has_thread = !pthread_create(&check->thread, &attr, check_run, check);

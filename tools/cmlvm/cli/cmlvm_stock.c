@@ -256,10 +256,12 @@ static int run_in_child(const struct args *words)
 {
 	struct memory_file out = memory_file_create(""), err = memory_file_create("");
 	const struct process how = { PROCESS_FDS(STDIN_FILENO, out.fd, err.fd) };
-	pid_t pid = out.fd < 0 || err.fd < 0 ? -1 :
-					       process_spawn(lvm_plain_path(), words->word, how);
 	int status = -1;
+	pid_t pid = -1;
 
+	hung_devices_hide();
+	if (out.fd >= 0 && err.fd >= 0)
+		pid = process_spawn(lvm_plain_path(), words->word, how);
 	if (pid > 0)
 		(void)TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
 	lines_keep(err, LVM2_LOG_ERROR);
