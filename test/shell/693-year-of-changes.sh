@@ -1,18 +1,19 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# CM_CYCLES LVs are created, get a snapshot, move to the other node and are removed. Half of them
-# are mirrors with mirrored snapshots, and the others are linear. Arrays and a node are away for part
-# of that. Nothing grows between the first tenth and the end, and the loss of a site needs no force.
+# CM_CYCLES LVs are created, get a snapshot, move to the other node and are removed. Three in ten
+# are shared mirrors with mirrored snapshots; the others are linear and exclusive, in a second VG.
+# Arrays and a node are away for part of that. Nothing grows between the first tenth and the end,
+# and the loss of a site then needs no force.
 # long
 # subjects: arrays scale snapshots
 # rig: pair-arrays --module all --mem 512M --script-time 60000
 . "$RIG_SRC/test/shell/lib/stored.sh"
 
 cycles=${CM_CYCLES:-20}
-[[ $cycles =~ ^[1-9][0-9]*$ ]] && ((cycles % 20 == 0)) ||
-	die "CM_CYCLES: a multiple of 20, not '$cycles'"
+[[ $cycles =~ ^[1-9][0-9]*0$ && $cycles != 10 ]] ||
+	die "CM_CYCLES: a multiple of 10 from 20, not '$cycles'"
 tenth=$((cycles / 10))
-disks=$((cycles % 100 ? 1 : 5))
+disks=5		# of a guest, at most
 cycle=0
 
 # timed NAME NODE COMMAND...
@@ -23,7 +24,7 @@ timed() {
 }
 
 times_report() {
-	echo "mean times in ms for guests with $disks disks, $1: $(awk '{ sum[$1] += $2; n[$1]++ }
+	echo "mean times in ms, $1: $(awk '{ sum[$1] += $2; n[$1]++ }
 		END { for (name in n) printf "%s %d\n", name, sum[name] / n[name] }' \
 		"$RIG_DIR/times" | sort | xargs)"
 }
@@ -44,10 +45,10 @@ snapshots_hold() {
 }
 in_node() { on "$1" "$(declare -f "$2"); ${*:2}"; }
 
-# snapshots_take NODE VG/LV...: one by one, or on node 2 as a set.
+# snapshots_take NODE VG/LV...: one by one; mirrors on node 2 get a set.
 snapshots_take() {
 	local lv
-	if [[ $1 == 2 && $# -gt 2 ]]; then
+	if [[ $kind = mirror && $1 = 2 && $# -gt 2 ]]; then
 		timed snapshot-set "$1" lvcreate -qq -s -L 4M -n nightly "${@:2}"
 		return
 	fi
@@ -56,17 +57,23 @@ snapshots_take() {
 	done
 }
 
-# guest_cycle FROM TO VG/LV...: a guest migrates. The nodes are the same while the other is down.
+# guest_move FROM TO VG/LV...: live if the LVs are shared. One node is both while the other is down.
+guest_move() {
+	[ "$kind" = mirror ] || timed deactivate "$1" lvchange -qq -an "${@:3}" || return
+	timed activate "$2" lvchange -qq -ay "${@:3}" || return
+	[[ $kind = linear || $1 = "$2" ]] || timed deactivate "$1" lvchange -qq -an "${@:3}"
+}
+
+# guest_cycle FROM TO VG/LV...
 guest_cycle() {
 	local lv lvs=("${@:3}")
 	for lv in "${lvs[@]}"; do
-		timed create "$1" lvcreate -qq -y -asy -L 4M -n "${lv#*/}" "${lv%/*}" || return
+		timed create "$1" lvcreate -qq -y -L 4M -n "${lv#*/}" "${lv%/*}" || return
 	done
 	in_node "$1" blocks_write old "${lvs[@]}" &&
 		snapshots_take "$1" "${lvs[@]}" &&
 		in_node "$1" blocks_write new "${lvs[@]}" &&
-		timed activate "$2" lvchange -qq -asy "${lvs[@]}" &&
-		{ [ "$1" = "$2" ] || timed deactivate "$1" lvchange -qq -an "${lvs[@]}"; } &&
+		guest_move "$@" &&
 		in_node "$2" snapshots_hold old "${lvs[@]}" &&
 		timed remove-snapshots "$2" lvremove -qq -y "${lvs[@]/%/_nightly}" &&
 		timed remove "$2" lvremove -qq -y "${lvs[@]}"
@@ -76,7 +83,7 @@ guest_cycle() {
 guests_run() {
 	local first from=$2 to lvs kind=${1/vg/mirror}
 	for ((first = cycle + 1; first <= cycle + $3; first += disks)); do
-		mapfile -t lvs < <(seq -f "$1/disk%.0f" $first $((first + disks - 1)))
+		mapfile -t lvs < <(seq -f "$1/disk%.0f" $first $((cycle + $3)) | sed -n "1,${disks}p")
 		to=$((3 - from))
 		alive 2 || from=1 to=1
 		guest_cycle $from $to "${lvs[@]}" || {
@@ -88,13 +95,13 @@ guests_run() {
 	done
 }
 
-# cycles_run COUNT: half of them in each VG, at the same time.
+# cycles_run COUNT: in both VGs at the same time.
 cycles_run() {
-	local other
+	local other mirrors=$((($1 * 3 + 9) / 10))
 	: > "$RIG_DIR/times"
-	guests_run linear 2 $(($1 / 2)) &
+	guests_run linear 2 $(($1 - mirrors)) &
 	other=$!
-	guests_run vg 1 $(($1 / 2))
+	guests_run vg 1 $mirrors
 	wait $other
 	cycle=$((cycle + $1))
 	echo "$(date +%T) $cycle of $cycles cycles"
@@ -175,13 +182,12 @@ arrays_vg a b
 array_create c
 on 1 vgcreate -qq --shared linear /dev/mapper/c
 on 2 vgchange -qq --lock-start linear
-on 1 cmirrorctl policy linear --activation local
 on 1 cmirrorctl policy vg --mirrors 1 --activation local
 on 1 lvcreate -qq -L 4M -n guest vg
 guest_id=$(on 1 lvs --noheadings -o lv_uuid vg/guest | tr -d ' -')
 
 echo "== the first tenth, after an outage that creates what a node needs once for it"
-outage b $((2 * disks))
+outage b 2
 cycle=0
 cycles_run $tenth
 times_report 'first tenth'
