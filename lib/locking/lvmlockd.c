@@ -247,8 +247,9 @@ int lvmlockd_lv_forget(const struct lvmlockd_lv *lv, struct cm_errmsg *err)
 	struct lvmlockd_reply reply;
 	int fd = -1, r = lvmlockd_query_lv_on(&fd, lv, &mode, err);
 
-	if (!r)
-		r = mode != LVMLOCKD_UN ? -EBUSY : ask_on(fd, "free_lv", NULL, NULL, lv, &reply, err);
+	if (!r && mode != LVMLOCKD_UN)
+		r = -EBUSY;
+	r = r ?: ask_on(fd, "free_lv", NULL, NULL, lv, &reply, err);
 	if (fd >= 0)
 		(void)close(fd);
 	return r;

@@ -83,7 +83,7 @@ guest_cycle() {
 guests_run() {
 	local first from=$2 to lvs kind=${1/vg/mirror}
 	for ((first = cycle + 1; first <= cycle + $3; first += disks)); do
-		mapfile -t lvs < <(seq -f "$1/disk%.0f" $first $((cycle + $3)) | sed -n "1,${disks}p")
+		mapfile -t -n $disks lvs <<< "$(seq -f "$1/disk%.0f" $first $((cycle + $3)))"
 		to=$((3 - from))
 		alive 2 || from=1 to=1
 		guest_cycle $from $to "${lvs[@]}" || {
