@@ -32,7 +32,7 @@
 #define PROBE_BYTES	4096
 #define PROBE_GAP_MS	200U
 #define RECENT_MAX	61U
-#define LISTING_MS	15000U	/* after which the monitor is not going to list it */
+#define LISTING_MS	120000U	/* by then, even a starved monitor has listed it */
 
 static bool are_probes_disabled;
 

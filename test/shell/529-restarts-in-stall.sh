@@ -11,7 +11,7 @@
 outage_mirror 8M
 array_create c
 arrays+=(c)
-stalls_prepare b c
+stalls_prepare a b c
 on 1 vgcreate -qq --shared scratch /dev/mapper/c
 on 1 cmirrorctl policy vg --io-deadline $deadline_s
 guards_wait 4
@@ -26,8 +26,12 @@ wait_for 30 "its return" on 1 vgremove -qq scratch
 
 echo "== commands that start before the monitor has noticed the stall"
 stall='dmsetup suspend --noflush --nolockfs under-b'
-bg 2 report "$stall && lvs vg"
+# On node 2, the other array stalls too, until the monitor has given up the time for hiding a PV.
+bg 2 report "$stall under-a && lvs vg"
+bg 2 return 'until readlink /run/cmirror/hung/* | grep -E "^[0-9]{19}"; do sleep 0.5; done
+	sleep 1; dmsetup resume --noudevsync under-a'
 soon 1 "$stall && lvcreate -y -m1 -L 4M -n early vg"
+bg_wait return 15
 bg_wait report 15
 soon 1 lvremove -y vg/early
 soon 2 "$(block_write before 1)"
@@ -37,7 +41,7 @@ echo "== node 2 is reset"
 crash 2
 wait_for 60 "fencing" fenced 2
 start 2
-array_restore a 2
+stall_device_add a 2
 stall_device_add b 2
 stall_device_add c 2
 array_hang b 2

@@ -49,16 +49,23 @@ static int verdict(const struct metadata_view *view, unsigned int flags, uint64_
 int commit_check_try(const char *vg, const struct vgtext_pvs *pvs, unsigned int flags,
 		     struct cm_errmsg *err)
 {
-	struct metadata_view view = { .pv_count = 0 };
-	uint64_t highest_seqno;
+	uint64_t highest_seqno, judged_seqno = 0;
+	bool is_newer;
 	int r;
 
 	if (!vg_lockspace_instance(vg))
 		return 0;
-	r = metadata_view_open(&view, vg, pvs, err);
-	if (!r)
-		r = verdict(&view, flags, &highest_seqno, err);
-	metadata_view_close(&view);
+	/* Without the VG lock, a commit after our read looks like one that we cannot see. */
+	do {
+		struct metadata_view view = { .pv_count = 0 };
+
+		r = metadata_view_open(&view, vg, pvs, err);
+		is_newer = !r && view.newest && view.newest->seqno > judged_seqno;
+		if (is_newer)
+			judged_seqno = view.newest->seqno;
+		r = r ?: verdict(&view, flags, &highest_seqno, err);
+		metadata_view_close(&view);
+	} while (r == -ESTALE && is_newer);
 	return r;
 }
 

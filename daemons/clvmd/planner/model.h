@@ -256,6 +256,7 @@ struct model {
 	uint64_t hung_pvs;		/* a hash; 0 = none */
 	uint64_t hide_ms;		/* the earliest of those PVs */
 	uint64_t all_hung_ms;		/* when no VG with a deadline last had a prompt PV */
+	uint64_t usable_ms;		/* when one last had */
 	struct job releases, holds, hide_pvs, hide_luns;
 };
 

@@ -6,6 +6,7 @@
 #include "daemons/clvmd/planner/rules.h"
 
 #define HIDDEN		1U	/* as a hide_ms, which has always passed */
+#define UNDECIDED	(NEVER / 4)	/* likewise: commands wait, and it does not pass */
 #define GUARDS_GAP_MS	200U
 #define HUNG_MS		3000U
 #define SOON_HUNG_MS	1000U	/* with a deadline, commands only wait for such a PV */
@@ -97,6 +98,7 @@ static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, uint32_
 {
 	uint64_t since_ms = waiting_since_ms(plan->model, pv);
 	uint32_t deadline_s = pv->vg->deadline_s ?: usable_s;
+	uint64_t patience_ms = MAX(deadline_s * 1000ULL, LUNS_MS);
 	bool is_dropped = pv->area_count ? pv->sum.has_dropped_leg && !pv->sum.has_written_leg :
 					   pv->is_offline;
 
@@ -108,9 +110,11 @@ static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, uint32_
 		return pv->sum.is_hung ? NEVER : 0;
 	if (!schedule_is_due(&plan->schedule, since_ms + SOON_HUNG_MS))
 		return 0;
-	if (!usable_s)
-		return NEVER;
-	return MAX(since_ms, plan->model->all_hung_ms) + MAX(deadline_s * 1000ULL, LUNS_MS);
+	if (usable_s)
+		return MAX(since_ms, plan->model->all_hung_ms) + patience_ms;
+	/* If one array returns soon, a command that has not started can go on without the other. */
+	return schedule_is_due(&plan->schedule, plan->model->usable_ms + patience_ms) ? NEVER :
+											UNDECIDED;
 }
 
 static void reader_abandon(const struct plan *plan, struct job *job)
@@ -179,7 +183,9 @@ void rule_deadline(struct plan *plan)
 	struct model_vg *vg;
 	uint64_t input = 0;
 
-	if (!usable_s)
+	if (usable_s)
+		model->usable_ms = plan->schedule.now_ms;
+	else
 		model->all_hung_ms = plan->schedule.now_ms;
 	model->hung_pvs = 0;
 	model->hide_ms = NEVER;
