@@ -9,7 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
+
+#define AMPLE_BYTES (4U << 20)
 
 static int write_all(int fd, const char *data, size_t bytes)
 {
@@ -73,6 +76,24 @@ char *file_text(const char *path)
 	}
 	(void)fclose(file);
 	return text;
+}
+
+bool file_system_is_full(const char *dir)
+{
+	static const char block[4096];
+	struct statvfs fs;
+	bool is_full;
+	int fd;
+
+	if (statvfs(dir, &fs) || ((fs.f_bavail * fs.f_frsize >= AMPLE_BYTES || !fs.f_blocks) &&
+				  (fs.f_favail || !fs.f_files)))
+		return false;
+	fd = open(dir, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
+	is_full = (fd < 0 || write(fd, block, sizeof(block)) < 0) &&
+		  (errno == ENOSPC || errno == EDQUOT);
+	if (fd >= 0)
+		(void)close(fd);
+	return is_full;
 }
 
 void file_each(const char *dir, void (*fn)(void *ctx, const char *name), void *ctx)

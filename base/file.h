@@ -3,6 +3,7 @@
 #ifndef CM_FILE_H
 #define CM_FILE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/assert.h"
@@ -22,6 +23,8 @@ int file_printf(const char *dir, const char *name, enum file_sync sync, const ch
 /* The text up to any NUL; free() it. NULL with errno if the file is unreadable or empty. */
 char *file_text(const char *path);
 
+/* Is there no room for a file in @dir? Free blocks do not tell: a file system keeps some back. */
+bool file_system_is_full(const char *dir);
 /* Calls @fn for each entry of @dir that is no directory, if it can be read. @fn may remove it. */
 void file_each(const char *dir, void (*fn)(void *ctx, const char *name), void *ctx);
 

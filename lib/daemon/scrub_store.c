@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -87,11 +86,8 @@ int scrub_store_merge(const char *dm_uuid, struct scrub_record *record)
 
 bool scrub_store_is_writable(void)
 {
-	struct statvfs fs;
-
 	dir_create();
-	return !access(SCRUB_RECORD_DIR, W_OK) && !statvfs(SCRUB_RECORD_DIR, &fs) &&
-	       (fs.f_bfree || !fs.f_blocks);
+	return !access(SCRUB_RECORD_DIR, W_OK) && !file_system_is_full(SCRUB_RECORD_DIR);
 }
 
 /* ---- stamps ---- */

@@ -54,7 +54,7 @@ uint32_t metadata_room_percent(const char *text, struct vgtext_room room)
 {
 	if (!room.area_bytes)
 		return 0;
-	return (uint32_t)(needed_bytes(text, room, 1) * 200 / room.area_bytes);
+	return (uint32_t)((needed_bytes(text, room, 1) ?: room.text_bytes) * 200 / room.area_bytes);
 }
 
 int metadata_room_check(const char *text, const char *vg, struct vgtext_room room, uint32_t legs,

@@ -137,7 +137,7 @@ void baseline_store(struct baseline *baseline)
 	for (uint64_t i = 0; i < baseline->cell_count; i++)
 		if (!cell_new_sect(baseline, i))
 			baseline->known[i] = baseline->found[i];
-	if (!fstatvfs(fd, &fs) && (!fs.f_blocks || fs.f_bfree * fs.f_frsize >= RESERVE_BYTES))
+	if (!fstatvfs(fd, &fs) && (!fs.f_blocks || fs.f_bavail * fs.f_frsize >= RESERVE_BYTES))
 		(void)!write(fd, baseline->known, baseline->cell_count * sizeof(*baseline->known));
 	(void)close(fd);
 }

@@ -33,7 +33,7 @@ json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, cons
 	va_list args;
 
 	(void)advice;
-	if (id != FINDING_CAPACITY || strstr(fmt, "MiB free"))	/* that one is of this machine */
+	if (id != FINDING_CAPACITY || strstr(fmt, "file system"))	/* of this machine */
 		return doc;
 	va_start(args, fmt);
 	(void)vsnprintf(found + len, sizeof(found) - len, fmt, args);

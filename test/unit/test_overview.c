@@ -633,6 +633,10 @@ static void test_setup(void)
 	set(2, "setup", "{'module':'used', 'settings':{'token':'2'}}");
 	setup_is("ok", "token is 1 on n1, n2, and 2 on n3", "a harmless difference");
 	set(0, "setup", "{'settings':{'proxy_witness':'0'}}");
+	set(1, "setup", "{'settings':{'proxy_witness':'0'}}");
+	doc_set(doc_get(doc_get(doc_get(json_array_get(answers, 1), "report"), "setup"),
+			"settings"), "proxy_witness", json_null());
+	setup_is("ok", "", "a setting that one node could not read in time");
 	set(1, "setup", "{'settings':{'proxy_witness':'1'}}");
 	setup_is("warning settings-conflict", "", "one that defeats the setting");
 

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/assert.h"
@@ -154,11 +153,8 @@ int metadata_witness_store(const char *vg_uuid)
 
 bool metadata_witness_can_store(void)
 {
-	struct statvfs fs;
-
 	(void)mkdir(CM_STATE_DIR, 0700);
-	return !access(CM_STATE_DIR, W_OK) && !statvfs(CM_STATE_DIR, &fs) &&
-	       (fs.f_bfree || !fs.f_blocks);
+	return !access(CM_STATE_DIR, W_OK) && !file_system_is_full(CM_STATE_DIR);
 }
 
 uint64_t metadata_witness_generation(void)

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 #include <sys/statvfs.h>
 
+#include "base/file.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "kmod/uapi/csnap_wire.h"
 #include "lib/daemon/conf.h"
@@ -13,6 +14,7 @@
 #include "lib/report/snapshots.h"
 
 #define FREE_MIN_KIB 4096U
+#define FREE_SPACE "free some space, but delete no file in that directory"
 
 struct gauge {
 	json_t *doc;
@@ -69,9 +71,12 @@ static void space_judge(const struct gauge *gauge, const char *dir)
 {
 	struct statvfs fs;
 
-	if (!statvfs(dir, &fs) && fs.f_blocks && fs.f_bfree * fs.f_frsize < FREE_MIN_KIB << 10)
-		survey_finding(gauge->doc, FINDING_CAPACITY,
-			       "free some space, but delete no file in that directory",
+	if (file_system_is_full(dir))
+		survey_finding(gauge->doc, FINDING_CAPACITY, FREE_SPACE,
+			       "the file system of %s is full", dir);
+	else if (gauge->warning_percent && !statvfs(dir, &fs) && fs.f_blocks &&
+		 fs.f_bavail * fs.f_frsize < FREE_MIN_KIB << 10)
+		survey_finding(gauge->doc, FINDING_CAPACITY, FREE_SPACE,
 			       "the file system of %s has less than %u MiB free", dir,
 			       FREE_MIN_KIB >> 10);
 }
@@ -89,6 +94,8 @@ void survey_capacity(json_t *doc, const struct report *report, const json_t *pro
 	conf_defaults(&conf);
 	(void)!conf_read(CM_CONF_FILE, &conf, &ignored);
 	gauge.warning_percent = conf.capacity_warning_percent;
+	space_judge(&gauge, CM_RUN_DIR);
+	space_judge(&gauge, CM_STATE_DIR);
 	if (!gauge.warning_percent)
 		return;
 	count_judge(&gauge, report->cluster_logs, report->cluster_logs_max,
@@ -99,6 +106,4 @@ void survey_capacity(json_t *doc, const struct report *report, const json_t *pro
 		    "activate it on fewer nodes");
 	snapshots_judge(&gauge, report);
 	metadata_judge(&gauge, probes);
-	space_judge(&gauge, CM_RUN_DIR);
-	space_judge(&gauge, CM_STATE_DIR);
 }

@@ -112,8 +112,9 @@ static void settings_judge(const struct review *r, const json_t *nodes)
 
 	DOC_EACH(node, nodes)
 		DOC_EACH_MEMBER(value, doc_get(setup_of(r->merge, node), "settings"))
-			doc_set_add(doc_child(doc_child(keys, DOC_KEY(value)), doc_string(value)),
-				    doc_text(node, "name"));
+			if (json_is_string(value))	/* or its check was late */
+				doc_set_add(doc_child(doc_child(keys, DOC_KEY(value)),
+						      doc_string(value)), doc_text(node, "name"));
 	DOC_EACH_MEMBER(values, keys)
 		if (json_object_size(values) > 1)
 			setting_judge(r, DOC_KEY(values), values);
