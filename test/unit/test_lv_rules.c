@@ -79,6 +79,7 @@ static const struct refusal {
 	{ DO_VGREMOVE, S(ORIGIN) | S(IN_USE), S(ACTIVE_HERE), "remove the snapshots" },
 	{ DO_VGSPLIT, S(IN_USE), 0, "split off" },
 	{ DO_CHANGE_VG_UUID, S(DEGRADED), 0, "another VG UUID" },
+	{ DO_CHANGE_VG_UUID, S(DIFFERS), 0, "scrub found differences" },
 	{ DO_REORDER, S(MOVING), 0, "being moved" },
 	{ DO_REORDER, S(PLAIN_HERE), 0, "reorder" },
 };

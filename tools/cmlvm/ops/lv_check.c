@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/daemon/scrub_store.h"
 #include "lib/format/disk.h"
 #include "lib/mirror/merge_state.h"
 #include "lib/mirror/sub_read.h"
@@ -83,6 +84,13 @@ static int probe_leg_states(struct lv_check *check, enum lv_state state)
 	return holds || state != LV_DEGRADED ? holds : probe_stores(check);
 }
 
+static int probe_scrub(const struct vg_lv *lv)
+{
+	struct scrub_record scrub = scrub_store_read(lv->dm_uuid);
+
+	return scrub_differs(&scrub);
+}
+
 static int probe_origin(struct lv_check *check, enum lv_state state)
 {
 	struct origin own;
@@ -132,6 +140,7 @@ static int probe(void *ctx, enum lv_state state)
 	case LV_SERVED:		return snapshot_status_get(lv, &check->snapshot);
 	case LV_INVALID:	return check->snapshot.cause != SNAP_CAUSE_NONE;
 	case LV_MERGE_SOURCE:	return check->snapshot.is_merging;
+	case LV_DIFFERS:	return probe_scrub(lv);
 	case LV_DEGRADED:
 	case LV_OFFLINE_LEG:	return probe_leg_states(check, state);
 	case LV_HAS_INVALID_SNAPSHOT:

@@ -173,6 +173,10 @@ static const struct lv_rule {
 	{ DO_VGSPLIT, { LV_IN_USE }, IN_USE("split off a PV of", "") },
 	/* The leg records and witnesses are valid only under the present VG UUID. */
 	{ DO_CHANGE_VG_UUID, { LV_DEGRADED }, DEGRADED("give {lv} another VG UUID") },
+	/* So is a scrub record, without which the alarm would end. */
+	{ DO_CHANGE_VG_UUID, { LV_DIFFERS },
+	  "Cannot give {lv} another VG UUID: its last scrub found differences. First run "
+	  "cmirrorctl scrub start --repair --from GOOD_PV {lv}" },
 };
 
 const char *lv_rules_refusal(enum lv_action action, lv_probe_fn *probe, void *ctx)

@@ -40,6 +40,7 @@ enum lv_state {
 	LV_IN_USE,		/* shared anywhere, or exclusive on another node */
 	LV_ACTIVE_HERE, LV_PLAIN_HERE, LV_READ_ONLY_HERE, LV_MODULE_HERE,
 	LV_DEGRADED,		/* by its log, plain LVM cannot trust all legs */
+	LV_DIFFERS,		/* by its last scrub */
 	LV_TAGGED_STALE, LV_OFFLINE_LEG, LV_SYNCING, LV_CREATED_NOSYNC,
 	LV_LOG_TOO_LONG,	/* it has bits for space beyond the end of the LV */
 	LV_HAS_INVALID_SNAPSHOT, LV_HAS_MAX_SNAPSHOTS,
