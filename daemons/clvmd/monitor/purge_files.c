@@ -162,9 +162,11 @@ static bool lock_record_remove(const struct found *file)
 {
 	char *uuid = strdupa(file->key), *name = strsep(&uuid, ":");
 	struct cm_errmsg ignored;
-	int r = lvmlockd_lv_forget(&(struct lvmlockd_lv){ .vg_name = name, .lv_uuid = uuid },
-				   &ignored);
+	static int r;
 
+	if (r != -ETIMEDOUT)	/* or each file would take as long */
+		r = lvmlockd_lv_forget(&(struct lvmlockd_lv){ .vg_name = name, .lv_uuid = uuid },
+				       &ignored);
 	if (!r || r == -ENOLCK)
 		(void)unlink(file->path);
 	return true;
@@ -182,7 +184,6 @@ struct kind {
 
 static const struct kind kinds[] = {
 	{ RECORD_DIR "/LVM-*", lv_has_ended, record_files_remove },
-	{ LVMLOCKD_NAMES_DIR "/*", lock_has_ended, lock_record_remove },
 	KIND(FORMER_MIRROR_DIR "/LVM-*", lv),
 	KIND(CM_RUN_DIR "/discards/LVM-*", lv),
 	KIND(CM_RUN_DIR "/scrub-reasons/LVM-*", lv),
@@ -231,6 +232,8 @@ static const struct kind kinds[] = {
 	KIND(CM_RUN_DIR "/foreign-*.new", write),
 	KIND(CM_STATE_DIR "/witness-*.new", write),
 	KIND(CM_STATE_DIR "/foreign-*.new", write),
+
+	{ LVMLOCKD_NAMES_DIR "/*", lock_has_ended, lock_record_remove },
 };
 
 /* A time far in the future is from before the clock was set back. */
