@@ -35,6 +35,7 @@ static const struct work_ops *const workers[] = {
 	&work_marks_ops, &work_checkpoint_ops, &work_checkpoint_seen_ops,
 	/* The cluster view */
 	&work_survey_ops, &work_vg_forget_ops, &work_known_vgs_ops, &work_vg_starting_ops,
+	&work_vg_fate_ops,
 	/* Requests of other nodes, and of commands */
 	&work_confirm_ops, &work_redundancy_ops, &work_witness_ops, &work_visible_pvs_ops,
 	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,

@@ -73,3 +73,12 @@ void autostart_forget(const char *vg)
 {
 	(void)unlink(path_of(vg).text);
 }
+
+void autostart_copy(const char *vg, const char *new_name)
+{
+	char *text = file_text(path_of(vg).text);
+
+	if (autostart_is_pending(vg) && !autostart_is_pending(new_name))
+		(void)file_printf(AUTOSTART_DIR, new_name, FILE_CACHED, "%s", text ?: "");
+	free(text);
+}

@@ -23,5 +23,7 @@ bool autostart_excludes(const char *vg, const char *dm_uuid);
 void autostart_cancel_mirrors(const char *vg);
 /* Nor is its lockspace started. */
 void autostart_forget(const char *vg);
+/* If the start of @vg is pending, so is that of @new_name. */
+void autostart_copy(const char *vg, const char *new_name);
 
 #endif

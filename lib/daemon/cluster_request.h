@@ -8,8 +8,8 @@
 /* How long clvmd waits for the replies to "checkpoint-seen". */
 #define CHECKPOINT_TELL_S	3	/* ordinary work waits for it, and needs no answer */
 #define CHECKPOINT_ASK_S	20	/* with 0:0; a busy node may be the only one that knows */
-/* And for those to "vg-starting", which only saves an operation. */
-#define VG_STARTING_S		8
+/* And for those to "vg-starting" and "vg-fate", whose callers can do without. */
+#define VG_QUESTION_S		8
 
 /*
  * Sends one of the texts of daemons/clvmd/loop/host_request.h. @line, unless it is NULL, gets the

@@ -54,7 +54,7 @@ static bool is_request(const char *verb)
 		"confirm-off", "heal-yield", "leg-change", "metadata-seen", "redundancy",
 		"scrub-digest", "scrub-load", "scrub-record", "snapshot-invalidate", "vg-forget",
 		"pv-identity", "visible-pvs", "witness", "lv-witness", "checkpoint-seen",
-		"copy-query", "late-writes", "lv-use", "lv-open", "vg-starting",
+		"copy-query", "late-writes", "lv-use", "lv-open", "vg-starting", "vg-fate",
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(known); i++)
@@ -114,8 +114,8 @@ uint64_t request_id_next(struct host *h)
 
 static uint64_t timeout_ms(const char *text)
 {
-	if (text && !strncmp(text, "vg-starting ", 12))
-		return VG_STARTING_S * 1000ULL;
+	if (text && (!strncmp(text, "vg-starting ", 12) || !strncmp(text, "vg-fate ", 8)))
+		return VG_QUESTION_S * 1000ULL;
 	if (!text || strncmp(text, "checkpoint-", 11) != 0)
 		return TIMEOUT_MS;
 	return (strstr(text, " 0:0") ? CHECKPOINT_ASK_S : CHECKPOINT_TELL_S) * 1000ULL;

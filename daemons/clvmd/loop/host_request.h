@@ -18,6 +18,7 @@
  *	scrub-digest VG, scrub-record DM_UUID RECORD	replicas.c
  *	scrub-load		pace.c
  *	snapshot-invalidate VG/DM_UUID	work_snapshot_mark.c
+ *	vg-fate VG_UUID		shared_vgs.c
  *	vg-forget VG removed|missing	shared_vgs.c
  *	vg-starting VG		shared_vgs.c
  *	visible-pvs VG [VG_UUID]	metadata_peers.c

@@ -3,7 +3,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
@@ -16,6 +18,7 @@
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/activate/first_scan.h"
 #include "lib/daemon/autostart.h"
+#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/file_lock.h"
 
 #define LIST_PATH	INVENTORY_DIR "/shared"
@@ -24,6 +27,8 @@
 #define STORED_FORMAT	1
 #define LOCK_WAIT_MS	10000U
 #define ENDED_MAX	64U
+#define FATE_REMOVED	"removed"
+#define FATE_LISTED	"listed"
 
 /* The times have to outlast a reboot. Other nodes only get ages. */
 static uint64_t wall_ms(void)
@@ -122,30 +127,85 @@ static void oldest_ended_remove(json_t *vgs)
 		(void)json_object_del(vgs, oldest);
 }
 
+/* The VG was renamed while this node was down, and its old name may have gone to another. */
+static void rename_follow(const json_t *scan, const char *name, const char *new_name)
+{
+	if (!vg_lockspace_instance(new_name))
+		autostart_copy(name, new_name);
+	DOC_EACH_MEMBER(found, doc_get(scan, "shared"))
+		if (doc_is(found, "name", name))
+			return;
+	autostart_forget(name);
+}
+
 static void scan_take(json_t *vgs, const json_t *scan, uint64_t time_ms)
 {
-	DOC_EACH_MEMBER(found, doc_get(scan, "shared")) {
-		const json_t *known = doc_get(vgs, DOC_KEY(found));
-
-		doc_set_number(found, "time_ms",
-			       doc_get(known, "name") ? doc_number(known, "time_ms") : time_ms);
-		doc_set(vgs, DOC_KEY(found), json_incref(found));
-	}
 	DOC_EACH_MEMBER(found, doc_get(scan, "vgs"))
 		removal_note(DOC_KEY(found), false);
 	DOC_EACH_MEMBER(vg, vgs) {
+		bool is_removed;
+
 		if (doc_get(doc_get(scan, "shared"), DOC_KEY(vg)))
 			continue;
-		if (doc_get(vg, "name") && shared_vg_has_ended(scan, DOC_KEY(vg), vg)) {
+		is_removed = doc_get(doc_get(scan, "removed"), DOC_KEY(vg));
+		if (doc_get(vg, "name") &&
+		    (is_removed || shared_vg_has_ended(scan, DOC_KEY(vg), vg))) {
 			autostart_forget(doc_text(vg, "name"));
 			vg_end(vg, time_ms);
 		} else if (doc_get(vg, "name")) {
 			doc_set(vg, "missing", json_true());
 		}
-		if (doc_get(vg, "pvs") && shared_vg_is_removed(scan, DOC_KEY(vg), vg))
+		if (doc_get(vg, "pvs") &&
+		    (is_removed || shared_vg_is_removed(scan, DOC_KEY(vg), vg)))
 			vg_remove(vg, DOC_KEY(vg));
 	}
+	DOC_EACH_MEMBER(found, doc_get(scan, "shared")) {
+		const json_t *known = doc_get(vgs, DOC_KEY(found));
+
+		if (doc_get(known, "name") && !doc_is(known, "name", doc_text(found, "name")))
+			rename_follow(scan, doc_text(known, "name"), doc_text(found, "name"));
+		doc_set_number(found, "time_ms",
+			       doc_get(known, "name") ? doc_number(known, "time_ms") : time_ms);
+		doc_set(vgs, DOC_KEY(found), json_incref(found));
+	}
 	oldest_ended_remove(vgs);
+}
+
+/* Of the newest news that any node has of a VG. */
+struct vg_news {
+	uint64_t removed_age_ms, listed_age_ms;
+	bool has_silent_node;
+};
+
+static void fate_line(void *ctx, const char *key, const char *value)
+{
+	struct vg_news *fate = ctx;
+	uint64_t *age_ms = *value == FATE_REMOVED[0] ? &fate->removed_age_ms : &fate->listed_age_ms;
+
+	if (!strcmp(key, "code"))
+		fate->has_silent_node |= strcmp(value, "0") != 0;
+	else if (!strcmp(key, "text") && strchr(value, ' '))
+		*age_ms = MIN(*age_ms, strtoull(strchr(value, ' '), NULL, 10));
+}
+
+/* This node may have been down while a VG was removed and its LUNs were unmapped. */
+static void removals_ask(json_t *scan)
+{
+	json_auto_t *list = list_load();
+	struct cm_errmsg ignored;
+
+	DOC_EACH_MEMBER(vg, doc_get(list, "vgs")) {
+		struct vg_news fate = { UINT64_MAX, UINT64_MAX, false };
+
+		if (!doc_flag(vg, "missing") || doc_get(doc_get(scan, "vgs"), DOC_KEY(vg)) ||
+		    vg_lockspace_instance(doc_text(vg, "name")))
+			continue;
+		if (cluster_request(VG_QUESTION_S + 2, fate_line, &fate, &ignored, "vg-fate %s",
+				    DOC_KEY(vg)) || fate.has_silent_node)
+			return;
+		if (fate.removed_age_ms < fate.listed_age_ms)
+			doc_set_add(doc_child(scan, "removed"), DOC_KEY(vg));
+	}
 }
 
 int shared_vgs_update(struct cm_errmsg *err)
@@ -153,8 +213,11 @@ int shared_vgs_update(struct cm_errmsg *err)
 	uint64_t read_ms = cm_clock_ms(), time_ms = wall_ms();
 	json_auto_t *scan = json_object();
 	json_auto_t *list = NULL;
-	int r = shared_vgs_scan(scan, err) ?: list_lock(err);
+	int r = shared_vgs_scan(scan, err);
 
+	if (!r)
+		removals_ask(scan);
+	r = r ?: list_lock(err);
 	if (r)
 		return r;
 	list = list_load();
@@ -193,6 +256,7 @@ static int vg_forget(struct work *w, struct cm_errmsg *err)
 		}
 		vg_remove(vg, DOC_KEY(vg));
 		vg_end(vg, wall_ms());
+		doc_set(vg, "removed", json_true());	/* not merely inferred from the PVs */
 	}
 	(void)snprintf(w->note, sizeof(w->note), "%u", count);
 	doc_set_number(list, "forgot_ms", cm_clock_ms());
@@ -202,6 +266,18 @@ static int vg_forget(struct work *w, struct cm_errmsg *err)
 const struct work_ops work_vg_forget_ops = { .verb = "vg-forget", .prepare = vg_forget };
 
 /* ---- the readers ---- */
+
+static bool is_visible(const json_t *vg)
+{
+	return doc_get(vg, "name") && !doc_flag(vg, "missing");
+}
+
+static uint64_t age_ms_of(const json_t *vg)
+{
+	uint64_t time_ms = wall_ms();
+
+	return time_ms - MIN(time_ms, doc_number(vg, "time_ms"));
+}
 
 static int known_vgs_say(struct work *w, struct cm_errmsg *err)
 {
@@ -227,6 +303,21 @@ static int vg_starting(struct work *w, struct cm_errmsg *err)
 
 const struct work_ops work_vg_starting_ops = { .verb = "vg-starting", .prepare = vg_starting };
 
+static int vg_fate(struct work *w, struct cm_errmsg *err)
+{
+	json_auto_t *list = list_load();
+	const json_t *vg = doc_get(doc_get(list, "vgs"), w->words ?: "");
+
+	(void)err;
+	if (doc_get(vg, "name") || doc_flag(vg, "removed"))
+		(void)snprintf(w->note, sizeof(w->note), "%s %" PRIu64,
+			       doc_get(vg, "name") ? FATE_LISTED : FATE_REMOVED,
+			       is_visible(vg) ? 0 : age_ms_of(vg));
+	return 0;
+}
+
+const struct work_ops work_vg_fate_ops = { .verb = "vg-fate", .prepare = vg_fate };
+
 json_t *shared_vgs_listed(void)
 {
 	json_auto_t *list = json_load_file(LIST_PATH, 0, NULL);
@@ -237,7 +328,7 @@ json_t *shared_vgs_listed(void)
 void survey_shared_vgs(json_t *doc, const json_t *probes)
 {
 	json_auto_t *list = json_load_file(LIST_PATH, 0, NULL);
-	uint64_t read_age_ms = cm_clock_ms() - doc_number(list, "read_ms"), time_ms = wall_ms();
+	uint64_t read_age_ms = cm_clock_ms() - doc_number(list, "read_ms");
 
 	if (!doc_get(list, "read_ms") || doc_flag(probes, "is_list_stuck"))
 		survey_finding(doc, FINDING_VG_UNKNOWN,
@@ -245,10 +336,8 @@ void survey_shared_vgs(json_t *doc, const json_t *probes)
 			       "clvmd has no current list of the shared VGs");
 	DOC_EACH_MEMBER(from, doc_get(list, "vgs")) {
 		json_t *vg = doc_child(doc_child(doc, "shared_vgs"), DOC_KEY(from));
-		uint64_t age_ms = time_ms - MIN(time_ms, doc_number(from, "time_ms"));
-		bool is_visible = doc_get(from, "name") && !doc_flag(from, "missing");
 
 		doc_copy(vg, from, "name", "missing", NULL);
-		doc_set_number(vg, "age_ms", is_visible ? read_age_ms : age_ms);
+		doc_set_number(vg, "age_ms", is_visible(from) ? read_age_ms : age_ms_of(from));
 	}
 }

@@ -15,6 +15,8 @@ extern const struct work_ops work_vg_forget_ops;
 extern const struct work_ops work_known_vgs_ops;
 /* The request "vg-starting VG": -EINPROGRESS while its start is pending (autostart.h). */
 extern const struct work_ops work_vg_starting_ops;
+/* The request "vg-fate VG_UUID". It replies "removed AGE_MS", "listed AGE_MS" or nothing. */
+extern const struct work_ops work_vg_fate_ops;
 
 /* Runs LVM. Returns 0, JOB_DEFERRED if some VG is not started here, or an error with @err. */
 int shared_vgs_update(struct cm_errmsg *err) CM_MUST_CHECK;

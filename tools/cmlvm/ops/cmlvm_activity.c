@@ -196,7 +196,7 @@ static bool is_starting_anywhere(const char *vg)
 	if (strcmp(vg, asked_vg) != 0) {
 		(void)snprintf(asked_vg, sizeof(asked_vg), "%s", vg);
 		is_starting = false;
-		if (cluster_request(VG_STARTING_S + 2, starting_line, &is_starting, &ignored,
+		if (cluster_request(VG_QUESTION_S + 2, starting_line, &is_starting, &ignored,
 				    "vg-starting %s", vg))
 			is_starting = true;
 		if (cluster.is_read)	/* a start may have ended since */
