@@ -228,13 +228,26 @@ static void wake(struct cml *log)
 	}
 }
 
+static void release_send(struct cml *log, struct cml_work *work, const struct cml_claim *claim)
+{
+	struct wire_msg msg = { .type = WIRE_RELEASE, .u.release.claim_id = claim->id };
+
+	msg.blob = work->done;
+	msg.blob_bytes = (uint32_t)((claim->hi - claim->lo + 7) / 8);
+	work->is_sent = true;
+	cmn_send(log->cmn, log, &msg);
+}
+
 void cml_work_granted(struct cml *log, struct cml_claim *claim)
 {
 	struct cml_work *work = work_free(log);
 
 	if (log->proposed_id == claim->id)
 		log->proposed_id = 0;
-	CM_ASSERT(work);
+	if (!work) {	/* we have not proposed it, and others must not wait for it */
+		release_send(log, &(struct cml_work){ .claim_id = claim->id }, claim);
+		return;
+	}
 	memset(work, 0, sizeof(*work));
 	work->claim_id = claim->id;
 	work->granted_ms = log->cmn->now_ms;
@@ -528,16 +541,6 @@ void cml_work_adopt(struct cml *log)
 }
 
 /* ---- release ---- */
-
-static void release_send(struct cml *log, struct cml_work *work, const struct cml_claim *claim)
-{
-	struct wire_msg msg = { .type = WIRE_RELEASE, .u.release.claim_id = claim->id };
-
-	msg.blob = work->done;
-	msg.blob_bytes = (uint32_t)((claim->hi - claim->lo + 7) / 8);
-	work->is_sent = true;
-	cmn_send(log->cmn, log, &msg);
-}
 
 /* Hazard L28: once per claim every leg is flushed before anything of it is called in sync. */
 static void work_pump(struct cml *log, struct cml_work *work)

@@ -39,6 +39,18 @@ static const char one_may_join[] =
 	"wait 100\n"
 	"> 1 send PROPOSE 0 to 16\n";
 
+/* A node has room for two claims. */
+static const char third_claim[] =
+	ACTIVE_2
+	"legs 1 ...\n"
+	"forge 1 1 ...\n"
+	"forge 1 2 ...\n"
+	"forge 1 3 ...\n"
+	"deliver ...\n" "deliver ...\n" "deliver ...\n"	/* node 2 acknowledges each */
+	"deliver ...\n" "deliver ...\n"
+	"deliver\n"
+	"> 1 send RELEASE 0x0\n";
+
 /* ---- what is held ---- */
 
 /* Its kernel may write what it was told it may, as long as its pass goes on (L2). */
@@ -380,6 +392,7 @@ int main(void)
 {
 	trace_play("the copy begins once every node has joined", all_joined);
 	trace_play("it waits a second for a node that may join", one_may_join);
+	trace_play("a forged third claim is released", third_claim);
 	trace_play("what a kernel was told it may write is held", told);
 	trace_play("so is all, when that was too much to remember", told_too_much);
 	trace_play("so is what it waits to mark", asked);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/core/cml_int.h"
 #include "test/lib/tap.h"
 #include "test/trace/trace_int.h"
 
@@ -183,6 +184,17 @@ static void ask(struct trace_node *n, struct cmn_event *ev, int refusal)
 		trace_step(n, ev);
 }
 
+static void proposal_forge(struct trace_node *n, uint64_t region_nr)
+{
+	struct cmn *cmn = n->log->cmn;
+	struct wire_msg msg = { .type = WIRE_PROPOSE };
+
+	msg.u.propose.claim_id = cmn_msg_id(n->nodeid, cmn->seq + 1);
+	msg.u.propose.lo = region_nr;
+	msg.u.propose.hi = region_nr + 1;
+	cmn_send(cmn, n->log, &msg);
+}
+
 static void wait_show(struct trace_node *n)
 {
 	struct cml_wait wait = cml_recovery_wait(n->log);
@@ -217,6 +229,8 @@ static bool play_admin(struct trace_node *n, const struct line *l)
 		wait_show(n);
 	else if (!strcmp(cmd, "notices"))
 		n->tells_notices = true;
+	else if (!strcmp(cmd, "forge"))
+		proposal_forge(n, number(l, 2));
 	else if (!strcmp(cmd, "poses"))
 		n->poses = true;
 	else

@@ -45,6 +45,7 @@
  *	pushes			from now on all that the module is told comes out, not only bits
  *	show N			which regions, 0 to 15, slot 0 and the out-of-sync area have on disk
  *	pause N 0|1 | rate N KIB_S [TIME]	an administrator asks for it on N
+ *	forge N REGION		a PROPOSE in its name, which it has not decided on
  *	poses N			its JOINs say that it has the module, whatever it has
  *	suspect N BITS		and that these of regions 0 to 7 go out of sync
  *	throttle N		what N goes by
