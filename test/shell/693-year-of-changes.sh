@@ -86,7 +86,7 @@ guests_run() {
 		mapfile -t -n $disks lvs <<< "$(seq -f "$1/disk%.0f" $first $((cycle + $3)))"
 		to=$((3 - from))
 		alive 2 || from=1 to=1
-		guest_cycle $from $to "${lvs[@]}" || {
+		guest_cycle "$from" $to "${lvs[@]}" || {
 			echo "$(date +%T) FAILED: the cycle of ${lvs[*]}" | tee -a "$RIG_DIR/failed"
 			on_all lvchange -qq -an "${lvs[@]}" || :
 			on 1 lvremove -qq -y "${lvs[@]}" || :
