@@ -31,7 +31,7 @@ soon 2 lvremove -y vg/idle
 
 # While the command waits, the PV is hidden on its node too. But LVM has already seen it.
 bg 2 create lvm.plain lvcreate -an -Zn -L 4M vg /dev/mapper/b
-wait_for 30 "the check of the holds" on 2 'pgrep -f "worker [f]reed-stores"'
+wait_for 30 "the check of the holds" on 2 'pgrep -f "worker [v]g-commit"'
 on 2 pkill -STOP -x cm-lock-proxy
 sleep 5	# that check has read the PV
 array_hang b 2

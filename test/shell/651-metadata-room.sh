@@ -7,7 +7,11 @@
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 
-all_marked() { ! on 1 lvs --noheadings -o lv_tags vg 2> /dev/null | grep -qv cmirror_stale; }
+all_marked() {
+	local tags
+	tags=$(on 1 lvs --noheadings -o lv_tags vg 2> /dev/null) &&
+		! grep -qv cmirror_stale <<< "$tags"
+}
 
 arrays=(a b c d)
 for array in a b c d; do array_create $array; done
