@@ -43,7 +43,7 @@ void hung_devices_mode_set(enum hung_mode mode);
 void hung_devices_probe(const char *path);
 /* For a process with threads. */
 void hung_devices_probes_disable(void);
-/* Waits while that is undecided. */
+/* For a listed disk, waits until it answers or counts as missing. */
 bool hung_device_is_hidden(dev_t dev);
 /*
  * Before LVM runs in this process; probes, and waits likewise. LVM has no option that excludes a

@@ -255,8 +255,8 @@ struct model {
 	bool has_older_node;		/* one that knows no holds */
 	uint64_t hung_pvs;		/* a hash; 0 = none */
 	uint64_t hide_ms;		/* the earliest of those PVs */
-	uint64_t all_hung_ms;		/* when no VG with a deadline last had a prompt PV */
-	uint64_t usable_ms;		/* when one last had */
+	uint64_t all_hung_ms;		/* last time that no VG with a deadline had a prompt PV */
+	uint64_t usable_ms;		/* last time that such a VG had one */
 	struct job releases, holds, hide_pvs, hide_luns;
 };
 

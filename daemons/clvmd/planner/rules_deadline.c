@@ -6,7 +6,7 @@
 #include "daemons/clvmd/planner/rules.h"
 
 #define HIDDEN		1U	/* as a hide_ms, which has always passed */
-#define UNDECIDED	(NEVER / 4)	/* likewise: commands wait, and it does not pass */
+#define UNDECIDED	(NEVER / 4)	/* a hide_ms that never passes; commands wait */
 #define GUARDS_GAP_MS	200U
 #define HUNG_MS		3000U
 #define SOON_HUNG_MS	1000U	/* with a deadline, commands only wait for such a PV */

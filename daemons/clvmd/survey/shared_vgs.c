@@ -171,7 +171,7 @@ static void scan_take(json_t *vgs, const json_t *scan, uint64_t time_ms)
 	oldest_ended_remove(vgs);
 }
 
-/* Of the newest news that any node has of a VG. */
+/* The lowest ages in the replies to "vg-fate". */
 struct vg_news {
 	uint64_t removed_age_ms, listed_age_ms;
 	bool has_silent_node;
