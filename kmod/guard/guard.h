@@ -9,7 +9,7 @@
  *	guard_timer.c	reports overdue legs, and cuts off the dropped ones
  *	guard_proc.c	what clvmd reads and sets
  *
- * A device gets only our own bios and pages, and only its worker can block on it. A request is
+ * A device gets only the module's bios and pages, and only its worker can block on it. A request is
  * abandoned only if the cluster has dropped its leg, and clvmd has taken the hold of its device.
  *
  * cmk_mutex protects all that a device's lock does not. Times are in ticks of the timer, so a
@@ -84,9 +84,11 @@ struct guard_request {
 	struct bio *origin;		/* NULL: a probe, or abandoned */
 	bool is_abandoned;
 	bool is_lengthy;		/* a discard or write-zeroes */
+	bool is_shared;			/* its pages are those of the mirror's copy */
 	u32 bytes;			/* of data */
 	unsigned long submitted_at;
 	struct bvec_iter written;	/* of an abandoned write */
+	struct work_struct finish_work;
 	struct bio bio;
 };
 
@@ -105,6 +107,8 @@ struct guard_device *guard_device_find(dev_t dev);
 void guard_device_reap(struct guard_device *device);	/* if nothing needs it any more */
 
 /* ---- guard_io.c ---- */
+int guard_io_init(void);	/* once for the module; 0 or -ENOMEM */
+void guard_io_exit(void);
 void guard_submit_work(struct work_struct *work);
 /* Takes @bio, whose sector is that on @device. Sleeps while much is queued before it. */
 void guard_enqueue(struct guard_device *device, struct guard *guard, struct bio *bio);

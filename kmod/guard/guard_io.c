@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * guard_io.c - a request to a device is a copy of the caller's bio, with pages of its own.
+ * guard_io.c - a request to a device is a copy of the caller's bio, with pages that the caller
+ * cannot touch: its own, or those of the mirror's copy of a write (mirror/target_buffer.c).
  *
  * The worker never sleeps while it alone knows of a caller's bio. So whatever it blocks on, each
  * such bio is in device->waiting or belongs to a submitted request, where guard_release() finds it.
  */
 #include <linux/mm.h>
 
+#include "compat/workqueue.h"
 #include "guard/guard.h"
+#include "mirror/target.h"
 
 #define QUEUE_COST	SZ_2M	/* or one writer's backlog would delay all others */
+#define BATCH_MAX	32	/* requests, after which other devices' workers get the processor */
 #define BUDGET_MAX	SZ_64M
+#define IRQ_COPY_BYTES	SZ_32K	/* a longer copy would hold up other interrupts */
 #define RAM_SHARE	64
 #define BLOCK_ORDER	PAGE_ALLOC_COSTLY_ORDER
 #define BLOCK_BYTES	(PAGE_SIZE << BLOCK_ORDER)
@@ -19,9 +24,28 @@
 			 REQ_IDLE | REQ_FUA | REQ_PREFLUSH | REQ_RAHEAD | REQ_BACKGROUND | \
 			 REQ_NOUNMAP)
 
+/* Its works never wait for a device, and they free the pages for which a worker may wait. */
+static struct workqueue_struct *finish_wq;
+
+int guard_io_init(void)
+{
+	finish_wq = alloc_workqueue("cmirror-finish", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 0);
+	return finish_wq ? 0 : -ENOMEM;
+}
+
+void guard_io_exit(void)
+{
+	destroy_workqueue(finish_wq);
+}
+
 static u32 data_bytes(struct bio *bio)
 {
 	return bio_has_data(bio) ? bio->bi_iter.bi_size : 0;
+}
+
+static bool is_shareable(struct bio *bio)
+{
+	return data_bytes(bio) && op_is_write(bio_op(bio)) && cmk_buffer_is_sealed(bio);
 }
 
 /* The memory that a request takes. */
@@ -56,12 +80,23 @@ static void memory_add(struct guard_device *device, struct bio *bio, u32 bytes)
 			       min_t(u32, bytes, PAGE_SIZE), 0);
 }
 
-static void memory_free(struct guard_device *device, struct page *page)
+static void memory_share(struct bio *bio, struct bio *origin)
 {
-	if (PageCompound(page))
+	struct bvec_iter iter;
+	struct bio_vec vec;
+
+	bio_for_each_bvec(vec, origin, iter) {
+		get_page(vec.bv_page);
+		__bio_add_page(bio, vec.bv_page, vec.bv_len, vec.bv_offset);
+	}
+}
+
+static void memory_free(const struct guard_request *request, struct page *page)
+{
+	if (request->is_shared || PageCompound(page))
 		put_page(page);
 	else
-		mempool_free(page, &device->pages);
+		mempool_free(page, &request->device->pages);
 }
 
 static void request_free(struct guard_request *request)
@@ -71,7 +106,7 @@ static void request_free(struct guard_request *request)
 	u32 i;
 
 	for (i = 0; i < request->bio.bi_vcnt; i++)
-		memory_free(device, request->bio.bi_io_vec[i].bv_page);
+		memory_free(request, request->bio.bi_io_vec[i].bv_page);
 	bio_put(&request->bio);
 	/* The device can be closed after this. */
 	spin_lock_irqsave(&device->lock, flags);
@@ -81,40 +116,62 @@ static void request_free(struct guard_request *request)
 	spin_unlock_irqrestore(&device->lock, flags);
 }
 
-static void request_end(struct bio *bio)
+static bool has_data_for_caller(const struct guard_request *request)
 {
-	struct guard_request *request = container_of(bio, struct guard_request, bio);
-	struct guard_device *device = request->device;
-	blk_status_t status = bio->bi_status;
-	unsigned long flags;
-	struct bio *origin;
+	return request->origin && !request->bio.bi_status && bio_op(&request->bio) == REQ_OP_READ;
+}
 
-	spin_lock_irqsave(&device->lock, flags);
-	list_del(&request->list);
-	device->abandoned -= request->is_abandoned;
-	origin = request->origin;
-	spin_unlock_irqrestore(&device->lock, flags);
-	if (origin && !status && bio_op(origin) == REQ_OP_READ) {
-		bio->bi_iter = (struct bvec_iter){ .bi_size = request->bytes };
-		bio_copy_data(origin, bio);
+static void request_finish(struct guard_request *request)
+{
+	blk_status_t status = request->bio.bi_status;
+	struct bio *origin = request->origin;
+
+	if (has_data_for_caller(request)) {
+		request->bio.bi_iter = (struct bvec_iter){ .bi_size = request->bytes };
+		bio_copy_data(origin, &request->bio);
 	}
 	request_free(request);
 	if (origin)
 		origin_end(origin, status);
 }
 
-/* A read of the device's first sectors, until request_fill(). */
-static struct guard_request *request_alloc(struct guard_device *device, u32 bytes)
+static void finish_work(struct work_struct *work)
 {
-	struct bio *bio = bio_alloc_bioset(cmk_bdev_of(&device->bdev), PFN_UP(bytes), REQ_OP_READ,
-					   GFP_NOIO, &device->bios);
+	request_finish(container_of(work, struct guard_request, finish_work));
+}
+
+static void request_end(struct bio *bio)
+{
+	struct guard_request *request = container_of(bio, struct guard_request, bio);
+	struct guard_device *device = request->device;
+	unsigned long flags;
+
+	spin_lock_irqsave(&device->lock, flags);
+	list_del(&request->list);
+	device->abandoned -= request->is_abandoned;
+	spin_unlock_irqrestore(&device->lock, flags);
+	if (request->bytes > IRQ_COPY_BYTES && has_data_for_caller(request)) {
+		INIT_WORK(&request->finish_work, finish_work);
+		queue_work(finish_wq, &request->finish_work);
+	} else {
+		request_finish(request);
+	}
+}
+
+/* A read of the device's first sectors, until request_fill(). */
+static struct guard_request *request_alloc(struct guard_device *device, u32 bytes, bool is_shared)
+{
+	/* A piece of a shared buffer can begin within a page. */
+	struct bio *bio = bio_alloc_bioset(cmk_bdev_of(&device->bdev), PFN_UP(bytes) + is_shared,
+					   REQ_OP_READ, GFP_NOIO, &device->bios);
 	struct guard_request *request = container_of(bio, struct guard_request, bio);
 
 	memset(request, 0, offsetof(struct guard_request, bio));
 	request->device = device;
 	request->bytes = bytes;
+	request->is_shared = is_shared;
 	bio->bi_end_io = request_end;
-	while (bio->bi_iter.bi_size < bytes)
+	while (!is_shared && bio->bi_iter.bi_size < bytes)
 		memory_add(device, bio, bytes - bio->bi_iter.bi_size);
 	return request;
 }
@@ -127,6 +184,11 @@ static struct bio *waiting_pop(struct guard_device *device)
 	return bio;
 }
 
+static bool request_fits(const struct guard_request *request, struct bio *origin)
+{
+	return data_bytes(origin) == request->bytes && is_shareable(origin) == request->is_shared;
+}
+
 /* False if the bio for which it was allocated has been failed meanwhile. */
 static bool request_fill(struct guard_request *request)
 {
@@ -135,7 +197,7 @@ static bool request_fill(struct guard_request *request)
 
 	spin_lock_irq(&device->lock);
 	origin = bio_list_peek(&device->waiting);
-	origin = origin && data_bytes(origin) == request->bytes ? waiting_pop(device) : NULL;
+	origin = origin && request_fits(request, origin) ? waiting_pop(device) : NULL;
 	spin_unlock_irq(&device->lock);
 	if (!origin)
 		return false;
@@ -146,9 +208,14 @@ static bool request_fill(struct guard_request *request)
 	bio->bi_opf = origin->bi_opf & KEPT_FLAGS;
 	bio->bi_ioprio = origin->bi_ioprio;
 	bio->bi_iter.bi_sector = origin->bi_iter.bi_sector;
-	bio->bi_iter.bi_size = origin->bi_iter.bi_size;
-	if (request->bytes && op_is_write(bio_op(bio)))
+	if (request->is_lengthy)
+		bio->bi_iter.bi_size = origin->bi_iter.bi_size;
+	else if (request->is_shared)
+		memory_share(bio, origin);
+	else if (request->bytes && op_is_write(bio_op(bio)))
 		bio_copy_data(bio, origin);
+	else if (request->bytes == GUARD_IO_BYTES)
+		bio->bi_opf |= REQ_NOMERGE;	/* it is copied while the next is being read */
 	return true;
 }
 
@@ -168,7 +235,7 @@ static void request_submit(struct guard_request *request)
 static bool submit_next(struct guard_device *device)
 {
 	struct guard_request *request;
-	bool is_probe, is_due;
+	bool is_probe, is_due, is_shared;
 	u32 bytes;
 
 	spin_lock_irq(&device->lock);
@@ -176,13 +243,14 @@ static bool submit_next(struct guard_device *device)
 	is_due = is_probe ? device->wants_probe : has_budget(device);
 	bytes = is_probe ? bdev_logical_block_size(cmk_bdev_of(&device->bdev)) :
 			   data_bytes(bio_list_peek(&device->waiting));
+	is_shared = !is_probe && is_shareable(bio_list_peek(&device->waiting));
 	device->wants_probe = false;
 	if (is_due)
 		device->used_cost += cost_of(bytes);
 	spin_unlock_irq(&device->lock);
 	if (!is_due)
 		return false;
-	request = request_alloc(device, bytes);
+	request = request_alloc(device, bytes, is_shared);
 	if (is_probe || request_fill(request))
 		request_submit(request);
 	else
@@ -194,11 +262,14 @@ void guard_submit_work(struct work_struct *work)
 {
 	struct guard_device *device = container_of(work, struct guard_device, submit_work);
 	struct blk_plug plug;
+	u32 count = 0;
 
 	blk_start_plug(&plug);
-	while (submit_next(device))
-		cond_resched();
+	while (count < BATCH_MAX && submit_next(device))
+		count++;
 	blk_finish_plug(&plug);
+	if (count == BATCH_MAX)
+		queue_work(device->wq, work);
 }
 
 /* ---- callers ---- */

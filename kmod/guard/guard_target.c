@@ -224,17 +224,23 @@ static struct target_type registered_type = {
 
 int guard_register(void)
 {
-	int r = guard_proc_register();
+	int r = guard_io_init();
 
 	if (r)
 		return r;
+	r = guard_proc_register();
+	if (r)
+		goto exit_io;
 	linear_type = registered_type;
 	linear_type.name = "linear";
 	striped_type = registered_type;
 	striped_type.name = "striped";
 	r = dm_register_target(&registered_type);
-	if (r)
-		guard_proc_unregister();
+	if (!r)
+		return 0;
+	guard_proc_unregister();
+exit_io:
+	guard_io_exit();
 	return r;
 }
 
@@ -243,4 +249,5 @@ void guard_unregister(void)
 	dm_unregister_target(&registered_type);
 	guard_proc_unregister();
 	guard_timer_exit();
+	guard_io_exit();
 }

@@ -20,6 +20,7 @@ static DECLARE_DELAYED_WORK(timer, timer_tick);
 
 /* Masks of the legs of one mirror. */
 struct leg_delays {
+	u32 guarded;
 	u32 overdue, long_overdue;
 	u32 delayed;		/* now */
 	u32 stalled;		/* within the last deadline */
@@ -61,6 +62,7 @@ static void age_update(struct guard_device *device)
 
 static void delays_add(struct leg_delays *delays, u32 leg, const struct guard_device *device)
 {
+	delays->guarded |= leg;
 	delays->overdue |= is_overdue(device) ? leg : 0;
 	delays->long_overdue |= device->age > 2 * device->deadline ? leg : 0;
 	delays->delayed |= device->age > SKEW_TICKS ? leg : 0;
@@ -109,7 +111,7 @@ static void overdue_report(struct cmk_log *log, const struct leg_delays *delays)
 
 static void mirror_review(struct cmk_log *log)
 {
-	const struct target *target = cmk_target_of(log);
+	struct target *target = cmk_target_of(log);
 	struct leg_delays delays = { 0 };
 	unsigned long nr;
 
@@ -117,6 +119,7 @@ static void mirror_review(struct cmk_log *log)
 	if (cmk_has_leg_states(log) && cmk_written(log)) {
 		for (nr = 0; nr < target->leg_count; nr++)
 			leg_review(log, BIT(nr), target->leg[nr].dev->bdev, &delays);
+		WRITE_ONCE(target->is_guarded, !!(delays.guarded & cmk_written(log)));
 		for_each_set_bit(nr, &log->log_legs, CMK_LEGS_MAX)
 			leg_review(log, BIT(nr), cmk_bdev_of(&log->dev[nr]), &delays);
 		overdue_report(log, &delays);
@@ -158,14 +161,16 @@ static void dropped_requests_find(struct guard_device *device)
 
 void guard_review(void)
 {
+	static bool had_devices;	/* the mirrors must learn that the last guard is gone */
 	struct guard_device *device, *next;
 	bool is_any_dropped = false;
 	struct cmk_log *log;
 	struct guard *guard;
 	u32 bucket;
 
-	if (list_empty(&guard_devices))
+	if (list_empty(&guard_devices) && !had_devices)
 		return;
+	had_devices = !list_empty(&guard_devices);
 	list_for_each_entry(device, &guard_devices, list)
 		age_update(device);
 	hash_for_each(guard_table, bucket, guard, by_dev)

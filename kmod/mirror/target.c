@@ -244,7 +244,7 @@ static void data_write_map(struct target_io *io)
 		dm_accept_partial_bio(io->bio, WRITE_SECT_MAX);
 		regions_set(io);
 	}
-	if (!READ_ONCE(io->target->copies_buffers) || cmk_buffer_copy(io)) {
+	if (cmk_buffer_copy(io)) {
 		cmk_map_write(io);
 		return;
 	}

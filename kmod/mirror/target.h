@@ -154,6 +154,7 @@ struct target {
 	u32 leg_count;
 	bool had_nowait;		/* the device, when this table was loaded */
 	bool copies_buffers;		/* no lock */
+	bool is_guarded;		/* a written leg has a guard; a hint, without a lock */
 	struct workqueue_struct *wq;
 	struct target_leg leg[TARGET_LEGS_MAX];
 
@@ -281,8 +282,13 @@ int cmk_buffers_init(struct target *target);	/* 0 or -ENOMEM */
 void cmk_buffers_exit(struct target *target);
 /* Takes copies_buffers from the table that this one is going to replace. */
 void cmk_buffers_inherit(struct target *target);
-/* While mapping. False: the write may have been shortened, and belongs in the queue `starved`. */
+/*
+ * While mapping: copies the data if the policy or guards call for that. False: the write may have
+ * been shortened, and belongs in the queue `starved`.
+ */
 bool cmk_buffer_copy(struct target_io *io);
+/* Whether the data of @bio is such a copy, which keeps its content while a page is referenced. */
+bool cmk_buffer_is_sealed(struct bio *bio);
 bool cmk_buffer_copy_rejected(struct target_io *io);	/* false: try again later */
 void cmk_buffer_release(struct target_io *io);		/* any context */
 

@@ -5,6 +5,9 @@
  * The legs read a buffer at different times, so they differ if the writer changes it meanwhile. A
  * copy takes free pages, up to a limit. Beyond that, a write is cut to the size of its mirror's
  * reserve, and waits for it in a queue. A shared reserve would let a hung mirror block the others.
+ *
+ * Except in the reserve, a copy never changes. The guards of all legs can therefore take references
+ * to its pages, instead of each making a copy of its own.
  */
 #include <linux/highmem.h>
 #include <linux/sizes.h>
@@ -19,13 +22,32 @@
 
 static struct percpu_counter all_copied_pages;
 
+#define SEAL		((unsigned long)&all_copied_pages)	/* no other page points there */
+
 static void buffer_free(struct write_buffer *buffer)
 {
 	u32 i;
 
-	for (i = 0; buffer && i < buffer->count; i++)
-		__free_pages(buffer->vec[i].bv_page, get_order(buffer->vec[i].bv_len));
+	for (i = 0; buffer && i < buffer->count; i++) {
+		set_page_private(buffer->vec[i].bv_page, 0);
+		put_page(buffer->vec[i].bv_page);
+	}
 	kfree(buffer);
+}
+
+static void buffer_seal(struct write_buffer *buffer)
+{
+	u32 i;
+
+	for (i = 0; i < buffer->count; i++)
+		set_page_private(buffer->vec[i].bv_page, SEAL);
+}
+
+bool cmk_buffer_is_sealed(struct bio *bio)
+{
+	struct page *page = compound_head(bio_page(bio));
+
+	return !PageSlab(page) && page_private(page) == SEAL;
 }
 
 /* Larger pieces are fewer segments for the devices, but are not worth any reclaim. */
@@ -91,6 +113,7 @@ static bool buffer_try(struct target_io *io, gfp_t gfp)
 {
 	if (!buffer_attach(io, buffer_alloc(io->bio->bi_iter.bi_size, gfp | GFP_OPTIONAL)))
 		return false;
+	buffer_seal(io->buffer);
 	pages_count(io, 1);
 	return true;
 }
@@ -104,7 +127,15 @@ bool cmk_buffer_copy_rejected(struct target_io *io)
 
 bool cmk_buffer_copy(struct target_io *io)
 {
-	if (has_room(io->target) &&
+	struct target *target = io->target;
+
+	if (!READ_ONCE(target->copies_buffers)) {
+		/* Without this copy, each guard makes its own. */
+		if (READ_ONCE(target->is_guarded) && has_room(target))
+			buffer_try(io, CMK_GFP_NOWAIT);
+		return true;
+	}
+	if (has_room(target) &&
 	    buffer_try(io, io->bio->bi_opf & REQ_NOWAIT ? CMK_GFP_NOWAIT : GFP_NOIO))
 		return true;
 	if (io->bio->bi_iter.bi_size > RESERVE_BYTES)

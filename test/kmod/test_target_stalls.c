@@ -20,7 +20,7 @@ static const struct kmod_legs healthy = { .written = BOTH, .current = BOTH };
 static const struct kmod_legs a_failing = { .written = BOTH, .current = B, .keep_marks = true };
 static const struct kmod_legs a_failed = { .written = B, .current = B, .keep_marks = true };
 
-static uint8_t *block;	/* shared with the reader */
+static uint8_t *block, *written;	/* shared with the reader, and with the writer */
 
 /* The legs differ there, which shows the one that has served it. */
 static pid_t read_start(struct kt *kt, int flags)
@@ -31,6 +31,18 @@ static pid_t read_start(struct kt *kt, int flags)
 		_exit(pread(open(MIRROR, O_RDONLY | flags), block, BLOCK_BYTES,
 			    (off_t)READ_REGION * KT_REGION_BYTES) != BLOCK_BYTES);
 	IS_INT(kt_wait(kt, pid, kt_limit_ms(300)), -1, "a read waits for leg A");
+	return pid;
+}
+
+static pid_t write_start(uint8_t byte)
+{
+	pid_t pid;
+
+	memset(written, byte, BLOCK_BYTES);
+	pid = fork();
+	if (!pid)
+		_exit(pwrite(open(MIRROR, O_WRONLY | O_DIRECT), written, BLOCK_BYTES,
+			     (off_t)WRITE_REGION * KT_REGION_BYTES) != BLOCK_BYTES);
 	return pid;
 }
 
@@ -64,7 +76,7 @@ static void test_abandon(struct kt *kt)
 
 	OK(kt_write(kt, WRITE_REGION, 1), "a region is dirty");
 	kt_array_hang(kt, 0);
-	writer = kt_write_start(WRITE_REGION, 2);
+	writer = write_start(2);
 	reader = read_start(kt, O_DIRECT);
 	IS_U64(kt_legs_await(kt, A, 0)->failed_legs, A, "the overdue leg is reported");
 	OK(!kt_legs_push(kt, a_failing) && kt_holds_set(true), "a hold before the commit");
@@ -80,11 +92,12 @@ static void test_abandon(struct kt *kt)
 	IS_INT(block[0], ON_B, "with the data of leg B");
 	OK(!kt_holds_set(false), "the hold cannot be released");
 
-	memset(block, REUSED, BLOCK_BYTES);
+	memset(block, REUSED, 2 * (size_t)BLOCK_BYTES);
+	OK(kt_write(kt, WRITE_REGION + 1, REUSED), "another write takes the freed pages");
 	kt_array_continue(kt, 0);
 	OK(kt_guards_await(kt, "abandoned", false) && kt_holds_set(false), "until they have ended");
 	IS_INT(block[0], REUSED, "the late read leaves the caller's memory alone");
-	IS_INT(kt_byte(kt_dev("LEG0"), WRITE_REGION), 2, "the late write has landed");
+	IS_INT(kt_byte(kt_dev("LEG0"), WRITE_REGION), 2, "the late write has its own data");
 }
 
 int main(void)
@@ -92,7 +105,9 @@ int main(void)
 	static const char *const devices[] = { "LOG", "LOG1", "LEG0", "LEG1" };
 	struct kt kt = { .holds_legs = true, .sticky_ms = 60000 };
 
-	block = mmap(NULL, BLOCK_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	block = mmap(NULL, 2 * (size_t)BLOCK_BYTES, PROT_READ | PROT_WRITE,
+		     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	written = block + BLOCK_BYTES;
 	setenv("KT_TYPE", "cmirror", 1);
 	setenv("KT_FORMAT", "2", 1);
 	kt_bind(&kt);
