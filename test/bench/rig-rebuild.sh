@@ -4,10 +4,11 @@
 # speed limits:
 #
 #	test/rig/rig run --cpu 0 --cluster --module all --install DIR --time 3000 NODES \
-#		THIS_FILE FOLDER [ROUNDS MIB]
+#		THIS_FILE FOLDER [ROUNDS MIB delayed]
 #
 # NODES is "--nodes 1 --mem 5G" for legs of 1 ms, or "--disks 4 --size 1100M" for three nodes, which
-# share the writes. Both suit the default of 1024 MiB. The results go to FOLDER.
+# share the writes. Both suit the default of 1024 MiB. With "delayed", each request to the disks of
+# three nodes waits for the next timer tick, up to 10 ms. The results go to FOLDER.
 # shellcheck disable=SC2154,SC2034 # of lib.sh
 . "$RIG_SRC/test/bench/lib.sh"
 out=$1 rounds=${2:-5} size_mib=${3:-1024}
@@ -86,6 +87,11 @@ on_all 'echo 10000000 | tee /proc/sys/dev/raid/speed_limit_{max,min} > /dev/null
 if [ "$RIG_NODES" = 1 ]; then
 	disk=/dev/sd
 	slow_disks $((size_mib + 32)) 1000000
+elif [ "${4-}" = delayed ]; then
+	disk=/dev/mapper/delayed-
+	# The offset hides the labels on the disks below.
+	on_all "modprobe dm-delay && for x in a b c d; do dmsetup create delayed-\$x \
+		--table \"0 $((size_sect + 65536)) delay /dev/ubd\$x 8192 1\" || exit; done"
 fi
 on 1 vgcreate -qq --shared vg "$disk"{a,b}
 on_all vgchange -qq --lock-start vg
