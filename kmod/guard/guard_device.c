@@ -6,7 +6,6 @@
 #include <linux/module.h>
 #include <linux/slab.h>
 
-#include "compat/workqueue.h"
 #include "guard/guard.h"
 
 #define LONG_AGO (GUARD_HZ * 24 * 3600)
@@ -48,7 +47,8 @@ static struct guard_device *device_open(dev_t dev, u32 deadline_s)
 	init_waitqueue_head(&device->turn);
 	INIT_WORK(&device->submit_work, guard_submit_work);
 	INIT_WORK(&device->close_work, close_work);
-	device->wq = alloc_workqueue("cmirror-guard", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 1);
+	/* Unbound, or a real-time task on one processor could stop the I/O of all. */
+	device->wq = alloc_workqueue("cmirror-guard", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_UNBOUND, 1);
 	/* Only the worker allocates, so the pages of one request are reserve enough. */
 	if (device->wq && !mempool_init_page_pool(&device->pages, PFN_UP(GUARD_IO_BYTES), 0) &&
 	    !bioset_init(&device->bios, BIO_POOL_SIZE, offsetof(struct guard_request, bio),

@@ -13,7 +13,6 @@
 #include "mirror/target.h"
 
 #define QUEUE_COST	SZ_2M	/* or one writer's backlog would delay all others */
-#define BATCH_MAX	32	/* requests, after which other devices' workers get the processor */
 #define BUDGET_MAX	SZ_64M
 #define IRQ_COPY_BYTES	SZ_32K	/* a longer copy would hold up other interrupts */
 #define RAM_SHARE	64
@@ -262,14 +261,11 @@ void guard_submit_work(struct work_struct *work)
 {
 	struct guard_device *device = container_of(work, struct guard_device, submit_work);
 	struct blk_plug plug;
-	u32 count = 0;
 
 	blk_start_plug(&plug);
-	while (count < BATCH_MAX && submit_next(device))
-		count++;
+	while (submit_next(device))
+		cond_resched();
 	blk_finish_plug(&plug);
-	if (count == BATCH_MAX)
-		queue_work(device->wq, work);
 }
 
 /* ---- callers ---- */

@@ -22,8 +22,6 @@
 
 static struct percpu_counter all_copied_pages;
 
-#define SEAL		((unsigned long)&all_copied_pages)	/* no other page points there */
-
 static void buffer_free(struct write_buffer *buffer)
 {
 	u32 i;
@@ -35,19 +33,20 @@ static void buffer_free(struct write_buffer *buffer)
 	kfree(buffer);
 }
 
+/* Clones and splits keep the vector. A bio that was assembled from these pages has another. */
 static void buffer_seal(struct write_buffer *buffer)
 {
 	u32 i;
 
 	for (i = 0; i < buffer->count; i++)
-		set_page_private(buffer->vec[i].bv_page, SEAL);
+		set_page_private(buffer->vec[i].bv_page, (unsigned long)buffer->vec);
 }
 
 bool cmk_buffer_is_sealed(struct bio *bio)
 {
 	struct page *page = compound_head(bio_page(bio));
 
-	return !PageSlab(page) && page_private(page) == SEAL;
+	return !PageSlab(page) && page_private(page) == (unsigned long)bio->bi_io_vec;
 }
 
 /* Larger pieces are fewer segments for the devices, but are not worth any reclaim. */
@@ -103,10 +102,15 @@ static void pages_count(const struct target_io *io, s64 sign)
 }
 
 /* A mirror takes no more than it leaves, so hung ones keep some room free for the others. */
-static bool has_room(struct target *target)
+static bool is_within(struct target *target, unsigned long ram_share)
 {
 	return percpu_counter_read_positive(&target->copied_pages) +
-	       percpu_counter_read_positive(&all_copied_pages) < totalram_pages() / RAM_SHARE;
+	       percpu_counter_read_positive(&all_copied_pages) < totalram_pages() / ram_share;
+}
+
+static bool has_room(struct target *target)
+{
+	return is_within(target, RAM_SHARE);
 }
 
 static bool buffer_try(struct target_io *io, gfp_t gfp)
@@ -130,8 +134,8 @@ bool cmk_buffer_copy(struct target_io *io)
 	struct target *target = io->target;
 
 	if (!READ_ONCE(target->copies_buffers)) {
-		/* Without this copy, each guard makes its own. */
-		if (READ_ONCE(target->is_guarded) && has_room(target))
+		/* Guards can also make their own, so this leaves room for necessary copies. */
+		if (READ_ONCE(target->is_guarded) && is_within(target, 2UL * RAM_SHARE))
 			buffer_try(io, CMK_GFP_NOWAIT);
 		return true;
 	}

@@ -60,6 +60,16 @@ static void test_cached_read(struct kt *kt)
 	IS_INT(kt_reload(kt, false), 0, "a new table");
 }
 
+/* Guards cut it into pieces, which share the mirror's copy; a worker copies those that are read. */
+static void test_large_io(struct kt *kt)
+{
+	IS_INT(kt_sh(kt, "head -c 1500k /dev/urandom > /tmp/kt && "
+		     "dd if=/tmp/kt of=" MIRROR " bs=$((777 * 512)) oflag=direct && "
+		     "for dev in " MIRROR " $KT_LEG0 $KT_LEG1; do "
+		     "dd if=$dev bs=1500k count=1 iflag=direct | cmp - /tmp/kt || exit; done"), 0,
+	       "large writes and reads pass the guards");
+}
+
 static void test_common_stall(struct kt *kt)
 {
 	IS_INT(kt_sh(kt, "dmsetup suspend --noflush --nolockfs /dev/mapper/kt-*-lun"), 0,
@@ -92,8 +102,8 @@ static void test_abandon(struct kt *kt)
 	IS_INT(block[0], ON_B, "with the data of leg B");
 	OK(!kt_holds_set(false), "the hold cannot be released");
 
-	memset(block, REUSED, 2 * (size_t)BLOCK_BYTES);
-	OK(kt_write(kt, WRITE_REGION + 1, REUSED), "another write takes the freed pages");
+	memset(block, REUSED, BLOCK_BYTES);
+	IS_INT(kt_wait(kt, write_start(REUSED), LONG_MS), 0, "the writer's buffer is used again");
 	kt_array_continue(kt, 0);
 	OK(kt_guards_await(kt, "abandoned", false) && kt_holds_set(false), "until they have ended");
 	IS_INT(block[0], REUSED, "the late read leaves the caller's memory alone");
@@ -122,6 +132,7 @@ int main(void)
 	kt_guards_add(&kt, 1);
 	kt_asked_reset(&kt);
 	test_common_stall(&kt);
+	test_large_io(&kt);
 	test_abandon(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	kt_guards_remove(&kt, 0);
