@@ -7,7 +7,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sysmacros.h>
 
+#include "lib/activate/guard.h"
 #include "lib/activate/leg_limits.h"
 #include "lib/activate/leg_luns.h"
 #include "lib/activate/sparse_leg.h"
@@ -15,8 +17,10 @@
 #include "lib/device/pvdev.h"
 #include "lib/mirror/mir_legs.h"
 #include "lib/mirror/short_lun.h"
+#include "lib/mirror/vg_policy.h"
 
 #define SEG_PARAMS_BYTES	4096u		/* 128 stripes of at most 30 characters */
+#define GUARD_PARAMS_BYTES	(SEG_PARAMS_BYTES + GUARD_PREFIX_BYTES)
 #define PART_RETRY_MS 10000u /* udev's probes, and cmirrord's last flush of a leg */
 #define VG_PREFIX_BYTES		36u		/* "LVM-" and the VG's 32 characters */
 
@@ -35,6 +39,8 @@ void act_init(struct act *act, const struct mir *mir)
 {
 	memset(act, 0, sizeof(*act));
 	act->mir = mir;
+	if (mir->has_log && guard_is_available())
+		act->deadline_s = vg_policy_of(mir_vg_tags(mir)).io_deadline_s;
 }
 
 static struct mir_dev *sub_dev(struct act *act, uint32_t index)
@@ -211,6 +217,8 @@ static int seg_resolve(struct act *act, const struct mir_seg *seg, char *params,
 			r = short_lun_check(seg, area, err);
 		if (is_sparse && *is_sparse)
 			*is_sparse = !r && sparse_area_is_safe(area, dev[i]);
+		if (!r && act && act->deadline_s)
+			guard_pv_uuid_set(makedev(dev[i].major, dev[i].minor), area->pv_uuid);
 		if (!r && act && area->is_staying)
 			r = write_filter_get(act->mir, area->pv_uuid, &dev[i], &act->cookie, err);
 	}
@@ -222,16 +230,51 @@ static int seg_resolve(struct act *act, const struct mir_seg *seg, char *params,
 
 /* Tables of a part, or of a plain LV. */
 struct tables {
-	struct dmdev_target *target;
-	char *params;
+	struct dmdev_target *target;	/* as the kernel prints them */
+	struct dmdev_target *guarded;	/* NULL, or as they are loaded */
+	char *params, *guard_params;
 	uint32_t count;
 	bool is_sparse;		/* of a leg */
 };
 
 static void tables_free(struct tables *t)
 {
+	free(t->guard_params);
+	free(t->guarded);
 	free(t->params);
 	free(t->target);
+}
+
+static const struct dmdev_target *tables_loaded(const struct tables *t)
+{
+	return t->guarded ?: t->target;
+}
+
+/* The extents that stay in a move lie behind write filters. */
+static bool maps_a_pv(const struct mir_seg *seg)
+{
+	for (uint32_t i = 0; i < seg->area_count; i++)
+		if (!seg->area[i].is_staying)
+			return true;
+	return false;
+}
+
+/* A guard that came later could not take over I/O that already hangs. 0 or -ENOMEM. */
+static int tables_guard(const struct act *act, const struct mir_sub *sub, struct tables *t)
+{
+	if (!act->deadline_s)
+		return 0;
+	t->guarded = calloc(t->count, sizeof(*t->guarded));
+	t->guard_params = calloc(sub->seg_count, GUARD_PARAMS_BYTES);
+	if (!t->guarded || !t->guard_params)
+		return -ENOMEM;
+	memcpy(t->guarded, t->target, t->count * sizeof(*t->guarded));
+	for (size_t i = 0; i < sub->seg_count; i++)
+		if (maps_a_pv(&sub->seg[i]))
+			guard_target_wrap(&t->guarded[i], act->deadline_s,
+					  t->guard_params + i * GUARD_PARAMS_BYTES,
+					  GUARD_PARAMS_BYTES);
+	return 0;
 }
 
 /* 0, or as seg_resolve(); to be freed in any case. */
@@ -241,6 +284,8 @@ static int tables_build(struct act *act, const struct mir_sub *sub, struct table
 	int r;
 
 	t->count = sub->seg_count;
+	t->guarded = NULL;
+	t->guard_params = NULL;
 	t->target = calloc(sub->seg_count + 1, sizeof(*t->target));	/* room for a pad */
 	t->params = calloc(sub->seg_count, SEG_PARAMS_BYTES);
 	r = t->target && t->params ? 0 : -ENOMEM;
@@ -267,7 +312,9 @@ static int sub_tables_build(struct act *act, uint32_t index, struct tables *t,
 	t->is_sparse = index < act->mir->leg_count;
 	r = tables_build(act, sub, t, err);
 	act->missing &= ~(1u << index);
-	if (!r || r == -ENOMEM || r == -ENOSPC || !(act->allows_missing || is_temporary))
+	if (!r)
+		return tables_guard(act, sub, t);
+	if (r == -ENOMEM || r == -ENOSPC || !(act->allows_missing || is_temporary))
 		return r;
 	if (r == -ERANGE && !*act->warning.text)
 		act->warning = *err;
@@ -285,7 +332,7 @@ static int part_make(struct act *act, const struct mir_sub *sub, const struct ta
 	struct dmdev_create create = {
 		.dm_name = sub->dm_name, .dm_uuid = device.uuid, .is_hidden = true,
 		.is_read_only = sub->is_read_only, .target_count = t->count,
-		.target = t->target, .cookie = act->awaits_links ? NULL : &act->cookie,
+		.target = tables_loaded(t), .cookie = act->awaits_links ? NULL : &act->cookie,
 	};
 	int r = dmdev_create(&create, dev, err);
 
@@ -414,8 +461,10 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
 		*dev = info.dev;
 		if (!t.is_sparse)
 			sparse_leg_set(*dev, false);
-		r = dmdev_renew(device.uuid, t.target, t.count, sub->is_read_only, &act->cookie,
-				err);
+		r = dmdev_renew_as(&(struct dmdev_create){
+			.dm_uuid = device.uuid, .is_read_only = sub->is_read_only,
+			.target_count = t.count, .target = tables_loaded(&t),
+			.cookie = &act->cookie }, t.target, err);
 		if (!r && t.is_sparse)
 			sparse_leg_set(*dev, true);
 		if (!r)
@@ -447,10 +496,10 @@ void act_leg_pad(struct act *act, uint32_t nr, uint32_t sector_bytes, bool needs
 		r = leg_pad_open(&pad, leg->len_sect, sector_bytes, &err);
 	if (!r) {
 		t.target[t.count++] = pad.target;
-		r = dmdev_swap(&(struct dmdev_create){
+		r = tables_guard(act, leg, &t) ?: dmdev_swap(&(struct dmdev_create){
 			.dm_name = leg->dm_name, .dm_uuid = leg->dm_uuid, .is_hidden = true,
 			.is_read_only = leg->is_read_only, .target_count = t.count,
-			.target = t.target, .cookie = &act->cookie }, &err);
+			.target = tables_loaded(&t), .cookie = &act->cookie }, &err);
 		memory_disk_close(&pad.disk);
 	}
 	if (r)

@@ -19,6 +19,7 @@ struct act { /* zeroed by act_init(); what is up belongs to it until act_undo() 
 	bool is_mirror_up;
 	uint32_t logs_up, legs_up;
 	uint32_t cookie;
+	uint32_t deadline_s;	/* of the guards in new tables of sub-LVs (guard.h); 0 = none */
 	bool awaits_links;	/* new sub-LVs get no cookie; see dmdev_link_wait() */
 	bool keeps_lost;	/* act_reshape(): a part without its disk keeps its device */
 	/* A sub-LV whose PV cannot be read gets an error table. */

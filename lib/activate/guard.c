@@ -7,14 +7,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/dev_number.h"
+#include "base/file.h"
+#include "base/sysfs.h"
 
 #define DEVICES_FILE	"/proc/cmirror-guard/devices"
 #define TABLES_FILE	"/proc/cmirror-guard/tables"
 #define WRITES_FILE	"/proc/cmirror-guard/writes"
+#define UUIDS_DIR	CM_RUN_DIR "/guarded"	/* a file is named DEV_T, and has "PV_UUID" */
 
 static uint64_t value_of(const char *line, const char *key)
 {
@@ -112,9 +116,32 @@ uint32_t guard_deadline_of(dev_t sub, dev_t pv)
 	return deadline_s;
 }
 
+bool guard_pv_uuid_get(dev_t dev, char *pv_uuid, size_t size)
+{
+	return cm_sysfs_line(pv_uuid, size, UUIDS_DIR "/%llu", (unsigned long long)dev);
+}
+
+void guard_pv_uuid_set(dev_t dev, const char *pv_uuid)
+{
+	char name[24], known[64];
+
+	if (guard_pv_uuid_get(dev, known, sizeof(known)) && !strcmp(known, pv_uuid))
+		return;
+	(void)mkdir(UUIDS_DIR, 0700);
+	(void)snprintf(name, sizeof(name), "%llu", (unsigned long long)dev);
+	(void)file_printf(UUIDS_DIR, name, FILE_CACHED, "%s\n", pv_uuid);
+}
+
+void guard_target_wrap(struct dmdev_target *target, uint32_t deadline_s, char *params, size_t size)
+{
+	(void)snprintf(params, size, "%u %s %s", deadline_s, target->type, target->params);
+	target->type = "cmirror-guard";
+	target->params = params;
+}
+
 static bool target_guard(const void *ctx, struct dm_pool *mem, struct dmdev_target *target)
 {
-	size_t size = strlen(target->type) + strlen(target->params) + 16;
+	size_t size = strlen(target->params) + GUARD_PREFIX_BYTES;
 	const struct guard_wish *wish = ctx;
 	bool has_pv = false;
 	char *params;
@@ -129,12 +156,9 @@ static bool target_guard(const void *ctx, struct dm_pool *mem, struct dmdev_targ
 	if (!has_pv)
 		return true;
 	params = dm_pool_alloc(mem, size);
-	if (!params)
-		return false;
-	(void)snprintf(params, size, "%u %s %s", wish->deadline_s, target->type, target->params);
-	target->type = "cmirror-guard";
-	target->params = params;
-	return true;
+	if (params)
+		guard_target_wrap(target, wish->deadline_s, params, size);
+	return params;
 }
 
 int guard_table_set(dev_t sub, const struct guard_wish *wish, uint32_t *cookie,
@@ -147,4 +171,16 @@ int guard_table_set(dev_t sub, const struct guard_wish *wish, uint32_t *cookie,
 	/* A guard prints the line of the target that it has replaced. */
 	return r ?: dmdev_swap_same(dm_uuid, wish->deadline_s ? target_guard : NULL, wish, cookie,
 				    err);
+}
+
+static bool is_guarded_pv(const void *sub, dev_t pv)
+{
+	return guard_deadline_of(*(const dev_t *)sub, pv);
+}
+
+int guard_table_reload(dev_t dev, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct guard_wish wish = { guard_deadline_of(dev, 0), is_guarded_pv, &dev };
+
+	return guard_table_set(dev, &wish, cookie, err);
 }

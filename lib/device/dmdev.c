@@ -814,16 +814,28 @@ int dmdev_swap(const struct dmdev_create *device, struct cm_errmsg *err)
 	return r;
 }
 
+int dmdev_renew_as(const struct dmdev_create *device, const struct dmdev_target *printed,
+		   struct cm_errmsg *err)
+{
+	bool is_new = false;
+	int r = load(device->dm_uuid, printed, device->target_count, device->is_read_only, true,
+		     &is_new, err);
+
+	if (!r && is_new && printed != device->target)
+		r = dmdev_load(device->dm_uuid, device->target, device->target_count,
+			       device->is_read_only, err);
+	if (!r && is_new)
+		r = dmdev_suspend(device->dm_uuid, err);
+	/* Also when it was found suspended. */
+	return r ? r : resume(device->dm_uuid, true, device->cookie, err);
+}
+
 int dmdev_renew(const char *dm_uuid, const struct dmdev_target *target, uint32_t target_count,
 		bool is_read_only, uint32_t *cookie, struct cm_errmsg *err)
 {
-	bool is_new = false;
-	int r = load(dm_uuid, target, target_count, is_read_only, true, &is_new, err);
-
-	if (!r && is_new)
-		r = dmdev_suspend(dm_uuid, err);
-	/* Also when it was found suspended. */
-	return r ? r : resume(dm_uuid, true, cookie, err);
+	return dmdev_renew_as(&(struct dmdev_create){
+		.dm_uuid = dm_uuid, .is_read_only = is_read_only, .target_count = target_count,
+		.target = target, .cookie = cookie }, target, err);
 }
 
 static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES])

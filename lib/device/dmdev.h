@@ -172,6 +172,9 @@ int dmdev_load(const char *dm_uuid, const struct dmdev_target *target, uint32_t 
  */
 int dmdev_renew(const char *dm_uuid, const struct dmdev_target *target, uint32_t target_count,
 		bool is_read_only, uint32_t *cookie, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same for targets that the kernel reports as @printed, which has as many. */
+int dmdev_renew_as(const struct dmdev_create *device, const struct dmdev_target *printed,
+		   struct cm_errmsg *err) CM_MUST_CHECK;
 /*
  * Replaces the table of a running device, even by an equal one. A single ioctl suspends (noflush)
  * and resumes it, so neither a signal nor the death of the caller leaves it suspended. 0 or -EIO.

@@ -15,6 +15,16 @@ check_refusal 1 'from 5 to 3600' cmirrorctl policy vg --io-deadline 4
 on 1 cmirrorctl policy vg --io-deadline $deadline_s --json | jq -e ".io_deadline == $deadline_s"
 guards_wait 4
 [ "$(on 1 dmsetup table)" = "$tables" ] || die "the guards have changed a table line"
+
+echo "== a table has its guards from the start"
+monitors_signal() { on_all "pkill -$1 -o -f '^clvmd --worker monitor'"; }
+monitors_signal STOP
+on 1 lvcreate -qq -y -m1 --nosync -L 4M -n new vg
+guards_are 8 || die "a new mirror lacks guards"
+on 1 lvextend -qq -L +4M vg/new
+guards_are 8 || die "an extended mirror lacks guards"
+monitors_signal CONT
+on 1 lvremove -qq -y vg/new
 load_start
 snapshot_take 1 snap -m1
 guards_wait 8

@@ -24,8 +24,7 @@
 #include "lib/daemon/file_lock.h"
 #include "lib/locking/pv_hold.h"
 
-#define UUIDS_DIR	CM_RUN_DIR "/guarded"	/* a file is named DEV_T, and has "PV_UUID" */
-#define PROMPT_S	60U
+#define PROMPT_S 60U
 
 /* ---- in the monitor ---- */
 
@@ -73,19 +72,6 @@ void observe_guards(struct observer *observer)
 
 /* ---- in jobs ---- */
 
-/* A monitor that starts while the PV hangs cannot read its label. */
-void holds_prepare(const struct model_lv *lv)
-{
-	char name[24];
-
-	(void)mkdir(UUIDS_DIR, 0700);
-	for (const struct model_area *area = lv->area; area < lv->area + lv->area_count; area++) {
-		(void)snprintf(name, sizeof(name), "%llu", (unsigned long long)area->pv->dev);
-		if (*area->pv->uuid)
-			(void)file_printf(UUIDS_DIR, name, FILE_CACHED, "%s\n", area->pv->uuid);
-	}
-}
-
 static int hold_take(const struct model_pv *pv, struct cm_errmsg *err)
 {
 	char name[24], text[ALARM_TEXT_BYTES], uuid[MODEL_UUID_BYTES];
@@ -98,7 +84,7 @@ static int hold_take(const struct model_pv *pv, struct cm_errmsg *err)
 	(void)snprintf(name, sizeof(name), "%llu", (unsigned long long)pv->dev);
 	(void)mkdir(PV_HOLDS_DIR, 0700);
 	cm_err_set(err, "cannot record the hold of %s", path);
-	if (!cm_sysfs_line(uuid, sizeof(uuid), UUIDS_DIR "/%s", name))
+	if (!guard_pv_uuid_get(pv->dev, uuid, sizeof(uuid)))
 		return -ENOENT;
 	r = file_printf(PV_HOLDS_DIR, name, FILE_CACHED, "%s %s", pv->vg->name, uuid) ?:
 	    pv_hold_set(pv->vg->name, uuid, true, err) ?: guard_hold_set(pv->dev, true);
@@ -156,7 +142,7 @@ int job_holds(struct job_run *run)
 		return -EAGAIN;
 	dm_list_iterate_items(vg, &run->model->vgs)
 		dm_list_iterate_items(pv, &vg->pvs)
-			if (pv->guard.wants_hold)
+			if (pv->guard.wants_hold && !run->model->has_older_node)
 				result = hold_take(pv, &err) ?: result;
 	if (!glob(PV_HOLDS_DIR "/*", 0, NULL, &files)) {
 		for (char **path = files.gl_pathv; *path; path++)

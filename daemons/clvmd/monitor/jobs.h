@@ -54,8 +54,6 @@ job_fn job_stalls;						/* stalls.c */
 #define PV_PATH_BYTES 64U
 void pv_path(const struct model_pv *pv, char path[PV_PATH_BYTES]);
 
-/* holds.c: before @lv gets guards. */
-void holds_prepare(const struct model_lv *lv);
 /* holds.c: may a leg return to it? No node has a hold, and it has been prompt for a while. */
 bool pv_is_drained(const struct model_pv *pv);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* jobs_guards.c - gives the sub-LVs of an active mirror the I/O deadline of its VG. */
+/* jobs_guards.c - makes the guards of an active mirror follow the I/O deadline of its VG. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -81,7 +81,9 @@ static int guards_set(struct job_run *run, uint32_t deadline_s, uint32_t *hung,
 	uint32_t outdated = subs_outdated(lv, deadline_s, hung);
 	int r, fd;
 
-	holds_prepare(lv);
+	for (const struct model_area *area = lv->area; area < lv->area + lv->area_count; area++)
+		if (*area->pv->uuid)
+			guard_pv_uuid_set(area->pv->dev, area->pv->uuid);
 	if (!outdated)
 		return 0;
 	fd = record_lock(lv->dm_uuid, 0);

@@ -11,6 +11,7 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "lib/activate/activate.h"
+#include "lib/activate/guard.h"
 #include "lib/daemon/ctl.h"
 #include "lib/device/queue_limits.h"
 #include "lib/mirror/extent_map.h"
@@ -40,7 +41,7 @@ static int cache_update(dev_t dev, uint32_t *cookie, struct cm_errmsg *err)
 		return 0;
 	r = cookie ? dmdev_info_by_dev(number, &info, dm_uuid, err) : -ESTALE;
 	if (!r)
-		r = dmdev_swap_same(dm_uuid, NULL, NULL, cookie, err);
+		r = guard_table_reload(dev, cookie, err);
 	/* Makes up for the flushes that it has dropped. */
 	return r ? r : fs_flush(dm_uuid, err);
 }

@@ -21,13 +21,15 @@ void rule_guards(struct plan *plan, struct model_lv *lv)
 {
 	uint64_t input = hash_add(lv->serial, 2 * lv->vg->deadline_s + !lv->legs.drain_epoch);
 	bool is_concerned = lv->vg->deadline_s || lv->guards.input;
+	/* A new table may have guards for a deadline that the monitor has not read yet. */
+	bool is_known = lv->vg->deadline_s || lv->listed_ms > lv->changed_ms;
 
 	input = hash_add(input, plan->model->has_older_node);
 	for (uint32_t i = 0; i < lv->area_count; i++) {
 		is_concerned |= lv->area[i].pv->guard.dev != 0;
 		input = hash_add(input, 2U * lv->area[i].pv->sum.is_hung + !*lv->area[i].pv->uuid);
 	}
-	if (is_concerned && lv->vg->is_policy_known && lv_is_active(lv) && !lv->is_changing &&
+	if (is_concerned && is_known && lv_is_active(lv) && !lv->is_changing &&
 	    !lv->are_tables_stale)
 		(void)job_follow(&plan->schedule, &lv->guards, input,
 				 (struct cadence){ 0, GUARDS_GAP_MS, NEVER });
