@@ -6,7 +6,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#define DIVERTED_DIR "/usr/lib/cmirror-diverted" /* as in debian/diversions.sh */
 #define COMMAND_PID "CMIRROR_COMMAND_PID"
 
 static bool is_system_lvm(const char *path)
@@ -17,8 +16,8 @@ static bool is_system_lvm(const char *path)
 const char *lvm_plain_path(void)
 {
 	/* lvm2 ships the first in Debian 13, and the second in Debian 12. */
-	static const char *const diverted[] = { DIVERTED_DIR "/usr/sbin/lvm",
-						DIVERTED_DIR "/sbin/lvm", NULL };
+	static const char *const diverted[] = { LVM_DIVERTED_DIR "/usr/sbin/lvm",
+						LVM_DIVERTED_DIR "/sbin/lvm", NULL };
 
 	for (const char *const *path = diverted; *path && is_system_lvm(LVM_PATH); path++)
 		if (!access(*path, X_OK))

@@ -9,6 +9,7 @@
 
 #define LVM_NAME "lvm"
 #define LVM_PLAIN_NAME "lvm.plain"
+#define LVM_DIVERTED_DIR "/usr/lib/cmirror-diverted" /* as in debian/diversions.sh */
 
 /*
  * The diverted program, or LVM_PATH if there is none. Do not keep the result: diversions change

@@ -11,6 +11,8 @@ is 'it has nothing of D-Bus' "$(dpkg -L cmirror | grep -i 'dbus\|polkit\|org\.cm
 is 'nor needs its library' "$(dpkg-query -W -f '${Depends}' cmirror | grep dbus)" ''
 is 'its daemons and the scrub are enabled, and no more' "$(enabled | xargs)" \
 	'clvmd.service cmirror-scrub.timer cmirrord.service'
+ok 'ReaR gets its script' \
+	cmp /mnt/src/scripts/hooks/rear.sh /usr/share/rear/build/GNU/Linux/395_cmirror.sh
 rm -rf /run/cmirror
 ok 'tmpfiles' systemd-tmpfiles --create cmirror.conf
 is 'makes its folder' "$(stat -c '%a %U' /run/cmirror)" '700 root'

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -74,16 +75,21 @@ static bool is_this_program(const char *path)
 {
 	struct stat self, other;
 
-	return !stat("/proc/self/exe", &self) && !stat(path, &other) &&
-	       self.st_dev == other.st_dev && self.st_ino == other.st_ino;
+	/* A chroot may lack /proc, and this program would then run itself forever. */
+	if (stat("/proc/self/exe", &self) &&
+	    stat((const char *)getauxval(AT_EXECFN), &self)) /* NOLINT(performance-no-int-to-ptr) */
+		return false;
+	return !stat(path, &other) && self.st_dev == other.st_dev && self.st_ino == other.st_ino;
 }
 
 void dispatch_exec_plain(char **argv)
 {
 	const char *path = lvm_plain_path();
 
-	if (is_this_program(path)) {
-		(void)fputs("  Cannot find plain LVM. Reinstall the package lvm2.\n", stderr);
+	if (is_absent(path) || is_this_program(path)) {
+		(void)fputs("  Cannot find plain LVM. Reinstall the package lvm2, or in a boot or "
+			    "rescue image include " LVM_DIVERTED_DIR " and the libraries of its "
+			    "lvm; see lvm.cmirror(8).\n", stderr);
 		_exit(LVM_CANNOT_RUN);
 	}
 	if (!strcmp(argv[0], LVM_PLAIN_NAME))
