@@ -349,13 +349,15 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 			 .mem = dm_pool_create("lvs", 4096) },
 		.inventory = json_object(), .previous = inventory_load(run->vg->name),
 	};
+	bool has_lvs;
 
 	if (!pass.tree || !pass.verified || !pass.offline || !pass.live || !pass.src.mem)
 		return -ENOMEM;
-	if (!mir_src_open(&pass.src, pass.tree) && pass.src.lvs)
+	has_lvs = !mir_src_open(&pass.src, pass.tree) && pass.src.lvs;
+	policy_tell(&pass.src, view);	/* first: the rule for a listed LV's guards relies on it */
+	if (has_lvs)
 		for (const struct dm_config_node *lv = pass.src.lvs->child; lv; lv = lv->sib)
 			lv_tell(&pass, lv);
-	policy_tell(&pass.src, view);
 	offline_pvs_tell(&pass);
 	strangers_verify(&pass);
 	job_tell("", (struct fact){ .type = FACT_LVS_END });

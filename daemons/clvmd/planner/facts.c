@@ -129,6 +129,7 @@ void planner_fact(struct model *model, const struct job *job, const struct fact 
 		break;
 	case FACT_RELEASES:
 		model->has_older_node = fact->has_older_node;
+		model->are_releases_known = true;
 		break;
 	case FACT_LV:
 		lv_listed(model, job, fact);

@@ -113,7 +113,8 @@ void rule_failed_legs(struct plan *plan, struct model_lv *lv)
 
 		pv->sum.has_written_leg |= (legs & written) != 0;
 		pv->sum.has_dropped_leg |= (legs & ~written) &&
-					   (lv->vg->deadline_s || (legs & lv->legs.states.offline));
+					   (lv->vg->deadline_s || pv->guard.dev ||
+					    (legs & lv->legs.states.offline));
 		pv->sum.has_live_leg |= legs_live_on(lv, pv) != 0;
 		pv->sum.has_failed_leg |= (legs & awaited) != 0;
 	}
