@@ -6,33 +6,20 @@
 # subjects: systemd
 # rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
+. "$RIG_SRC/test/shell/lib/agent.sh"
 
-# agent NODE ACTION [PARAMETER=VALUE...]
-agent() {
-	local parameters=(vgname=vg lvname=data vg_access_mode=lvmlockd activation_mode=shared)
-	parameters+=(CRM_meta_interval=0 "${@:3}")
-	on "$1" env OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=data OCF_CHECK_LEVEL=10 \
-		"${parameters[@]/#/OCF_RESKEY_}" /usr/lib/ocf/resource.d/heartbeat/LVM-activate "$2"
-}
-# only_on "NODES" "OTHERS": for the agent, and in truth. 7 is OCF_NOT_RUNNING.
+agent_parameters=(lvname=data activation_mode=shared)
+# only_on "NODES" "OTHERS": for the agent, and in truth.
 only_on() {
-	local n status
+	local n
 	check_active vg/data "$1"
 	check_inactive vg/data "$2"
 	for n in $1; do agent "$n" monitor; done
-	for n in $2; do
-		status=0
-		agent "$n" monitor || status=$?
-		[ $status = 7 ] || die "node $n: monitor says $status"
-	done
+	for n in $2; do check_stopped "$n"; done
 }
 refuses() { # refuses TEXT NODE ACTION...
 	local said
 	! said=$(agent "${@:2}" 2>&1) && has -E "$1" <<< "$said" || die "${*:2}: not '$1': $said"
-}
-clvmd_anew() {
-	on_all "pid=\$(cat /run/clvmd.pid); kill \$pid
-		while [ -e /proc/\$pid ]; do sleep 0.1; done; clvmd $* && clvmd --await-quorum"
 }
 
 on 1 lvcreate -y -m1 -L 16M -n data vg /dev/ubd{a,b,c}
@@ -79,4 +66,4 @@ refuses 'core_mimage_1 is missing' 1 start partial_activation=true lvname=core
 on_all vgchange -qq --lock-start vg
 on 1 'lvremove -ff vg && vgreduce --removemissing vg'
 disks_renew
-clvmd_anew
+agents_forget

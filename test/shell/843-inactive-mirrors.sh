@@ -34,12 +34,10 @@ for n in 1 2; do wait_for 30 "the alarm" health_has $n 'WARNING.* vg/idle: has a
 # The label and the metadata work, but the legs fail their tests: the activations last.
 on_all "printf '%s\n' '0 2048 linear /dev/ubdb $array_offset' \
 	'2048 $((array_sectors - 2048)) error' | dmsetup load b && dmsetup resume b"
-on 1 'cp /bin/sleep /tmp/pacemakerd'
-bg 1 manager 'echo $$ > /run/manager; exec /tmp/pacemakerd 1000'
+healing_pause 1
 for lv in gone taken; do wait_for 90 "the activation of $lv" is_healing $lv; done
-is_active_on idle 2	# not beside Pacemaker
-on 1 'kill $(cat /run/manager)'
-fails bg_wait manager
+is_active_on idle 2
+healing_resume 1
 on 1 'lvremove vg/gone < /dev/null'
 on 2 lvchange -aey vg/taken
 is_active_on taken 2

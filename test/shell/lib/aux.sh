@@ -112,6 +112,10 @@ s.sendall(sys.argv[1].encode() + b"\n")
 print(s.makefile().readline())' "$2"
 }
 
+# healing_pause NODES: their clvmd activates no mirror by itself, until healing_resume NODES.
+healing_pause() { on_each "$1" 'printf zzzzzzzz > /run/cmirror/heal-pause'; }
+healing_resume() { on_each "$1" rm -f /run/cmirror/heal-pause; }
+
 # wait_sync VG/LV [SECS] [NODE]
 wait_sync() {
 	local lv=$1 secs=${2:-120} node=${3:-$(first_node)}

@@ -183,12 +183,11 @@ cells_run() {
 	mirror_tear_down > "$RIG_DIR/log/tear-down" 2>&1
 }
 
-# The reference. Beside a process of this name, clvmd activates no mirror by itself.
+# The reference. clvmd must activate no mirror by itself.
 plain_cells_run() {
-	bg 1 manager 'ln -sf /bin/sleep /tmp/pacemakerd && exec /tmp/pacemakerd infinity'
+	healing_pause 1
 	lvm=lvm.plain cells_run "$@"
-	on 1 pkill -x pacemakerd
-	bg_wait manager || :
+	healing_resume 1
 }
 
 # matrix_run COUNT: that many rows at random for each place and state, or "all".

@@ -98,8 +98,7 @@ finding_scrub_overdue() {
 
 finding_inactive_unsynced() {
 	extra_create -m1
-	# Beside Pacemaker, clvmd does not activate the mirror by itself.
-	on_all 'cp /bin/sleep /tmp/pacemakerd; setsid -f /tmp/pacemakerd 1h &> /dev/null'
+	healing_pause "$(rig_live)"
 	# On an inactive mirror this small, --resync can finish the copy before it returns.
 	on 1 'cmirrorctl resync pause vg/extra && lvchange -y --resync vg/extra &&
 		lvchange -an vg/extra'
@@ -107,7 +106,7 @@ finding_inactive_unsynced() {
 	follow 1 lvchange
 	ended
 	check_legs vg/extra
-	on_all pkill -x pacemakerd
+	healing_resume "$(rig_live)"
 }
 
 move_interrupt() {
