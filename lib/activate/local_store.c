@@ -65,7 +65,7 @@ static void state_read(struct local_store *store)
 
 	(void)snprintf(uuid, sizeof(uuid), "%.68s-" LOCAL_STORE_QUEUE_LAYER, store->dm_uuid);
 	if (device_find(store->dm_uuid, "-" LOCAL_STORE_QUEUE_LAYER, &queue) &&
-	    !multipath_read(queue.name, &path) && dmdev_status(uuid, status)) {
+	    !multipath_read(queue.kernel_name, &path) && dmdev_status(uuid, status)) {
 		path.has_path = !strstr(status, "failed");
 		path.queues = strstr(status, "queue");
 	}

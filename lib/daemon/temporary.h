@@ -14,17 +14,17 @@
 #include "base/err.h"
 
 #define TEMPORARY_OWN "temporary"	/* the own= of clvmd's requests */
+#define TEMPORARY_OWN_HEALING "healing"	/* one that no command uses, so it needs no LVM name */
 #define HEALING_LIST "healing"	/* in CM_RUN_DIR: a line VG/LV for each that may be healed */
 
-/* These ask clvmd, and return as ctl_client_call(). Neither changes a permanent activation. */
-int temporary_activate(const char *vg, const char *lv, const char *dm_uuid,
-		       struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same with a temporary_lease(); *@lease is -1 if there is no temporary activation. */
+/* These ask clvmd, and return as ctl_client_call(). None changes a permanent activation. */
+
+/* With a temporary_lease(); *@lease is -1 if there is no temporary activation. */
 int temporary_activate_leased(const char *vg, const char *lv, const char *dm_uuid, int *lease,
 			      struct cm_errmsg *err) CM_MUST_CHECK;
-/* -EALREADY if another node runs it. */
-int temporary_activate_sole(const char *vg, const char *lv, const char *dm_uuid,
-			    struct cm_errmsg *err) CM_MUST_CHECK;
+/* For clvmd's own jobs. With @is_sole, -EALREADY if another node runs it. */
+int temporary_activate_for_healing(const char *vg, const char *lv, const char *dm_uuid,
+				   bool is_sole, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Whatever the activation lists and the activation mode of this node say. */
 int temporary_activate_for_change(const char *vg, const char *lv,
 				  struct cm_errmsg *err) CM_MUST_CHECK;

@@ -18,6 +18,7 @@
 #include <libdevmapper.h>
 
 #include "base/clock.h"
+#include "lib/device/private_name.h"
 
 #define RETRY_STEP_MS	100u
 #define LINK_STEP_MS	10u
@@ -86,7 +87,7 @@ bool dmdev_uuid_has_suffix(const char *dm_uuid)
 
 static void info_fill(struct dm_task *dmt, const struct dm_info *got, struct dmdev_info *info)
 {
-	const char *name = dm_task_get_name(dmt);
+	const char *name = dm_task_get_name(dmt) ?: "";
 
 	memset(info, 0, sizeof(*info));
 	if (!got->exists)
@@ -99,7 +100,8 @@ static void info_fill(struct dm_task *dmt, const struct dm_info *got, struct dmd
 	info->is_suspended = got->suspended;
 	info->is_read_only = got->read_only;
 	info->has_live_table = got->live_table;
-	(void)snprintf(info->name, sizeof(info->name), "%.127s", name ? name : "");
+	(void)snprintf(info->kernel_name, sizeof(info->kernel_name), "%.127s", name);
+	(void)snprintf(info->name, sizeof(info->name), "%.127s", private_name_strip(name));
 }
 
 int dmdev_info(const char *dm_uuid, struct dmdev_info *info, struct cm_errmsg *err)
@@ -317,7 +319,7 @@ static uint16_t create_flags(const struct dmdev_create *c)
 /* The library replaces the major number with that of device-mapper. */
 static bool identity_set(struct dm_task *dmt, const struct dmdev_create *c)
 {
-	return dm_task_set_name(dmt, c->dm_name) &&
+	return dm_task_set_name(dmt, private_name_apply(c->dm_name).text) &&
 	       (!c->has_minor || dm_task_set_major_minor(dmt, 1, (int)c->minor, 1));
 }
 
@@ -386,7 +388,7 @@ int dmdev_start(const struct dmdev_create *create, struct mir_dev *dev, struct c
 {
 	struct dm_task *dmt = task_create(DM_DEVICE_RESUME);
 	struct dm_info got;
-	bool is_done = dmt && dm_task_set_name(dmt, create->dm_name) &&
+	bool is_done = dmt && dm_task_set_name(dmt, private_name_apply(create->dm_name).text) &&
 		       dm_task_set_cookie(dmt, create->cookie, create_flags(create)) &&
 		       dm_task_run(dmt) && dm_task_get_info(dmt, &got);
 
@@ -415,16 +417,17 @@ static bool rename_to(const char *name, const char *to, bool is_hidden, uint32_t
 int dmdev_name_free(const char *dm_name, const char *dm_uuid, uint32_t *cookie,
 		    struct cm_errmsg *err)
 {
+	const struct kernel_name name = private_name_apply(dm_name);
 	char uuid[DMDEV_UUID_BYTES], to[DMDEV_NAME_BYTES];
 
-	if (uuid_of(dm_name, uuid) || !strcmp(uuid, dm_uuid))
+	if (uuid_of(name.text, uuid) || !strcmp(uuid, dm_uuid))
 		return 0;
 	for (unsigned int i = 1; i < 10; i++) {
 		if (i == 1)
-			(void)snprintf(to, sizeof(to), "%.120s-old", dm_name);
+			(void)snprintf(to, sizeof(to), "%.120s-old", name.text);
 		else
-			(void)snprintf(to, sizeof(to), "%.120s-old%u", dm_name, i);
-		if (uuid_of(to, uuid) && rename_to(dm_name, to, true, cookie))
+			(void)snprintf(to, sizeof(to), "%.120s-old%u", name.text, i);
+		if (uuid_of(to, uuid) && rename_to(name.text, to, true, cookie))
 			return 0;
 	}
 	return failed(err, "rename device", dm_name);
@@ -433,12 +436,13 @@ int dmdev_name_free(const char *dm_name, const char *dm_uuid, uint32_t *cookie,
 int dmdev_rename(const struct dmdev_info *info, const char *dm_name, const char *dm_uuid,
 		 bool is_hidden, uint32_t *cookie, struct cm_errmsg *err)
 {
+	const struct kernel_name name = private_name_apply(dm_name);
 	int r;
 
-	if (!strcmp(info->name, dm_name))
+	if (!strcmp(info->kernel_name, name.text))
 		return 0;
 	r = dmdev_name_free(dm_name, dm_uuid, cookie, err);
-	if (!r && !rename_to(info->name, dm_name, is_hidden, cookie))
+	if (!r && !rename_to(info->kernel_name, name.text, is_hidden, cookie))
 		r = failed(err, "rename device", info->name);
 	return r;
 }
@@ -514,7 +518,7 @@ int dmdev_remove(const char *dm_uuid, uint32_t retry_ms, uint32_t *cookie, struc
 
 		if (r || !info.exists)
 			return r;
-		if (!info.open_count && remove_once(info.name, false, cookie))
+		if (!info.open_count && remove_once(info.kernel_name, false, cookie))
 			return 0;
 		if (waited_ms >= retry_ms)
 			break;
@@ -541,7 +545,7 @@ int dmdev_remove_forced(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg 
 		r = dmdev_table(dm_uuid, type, params, &error.len_sect, err);
 	if (!r)
 		r = dmdev_renew(dm_uuid, &error, 1, info.is_read_only, cookie, err);
-	if (!r && !remove_once(info.name, true, cookie))
+	if (!r && !remove_once(info.kernel_name, true, cookie))
 		r = failed(err, "remove device", info.name);
 	return r;
 }
@@ -624,10 +628,10 @@ static void udev_set_late(void)
 void dmdev_link_wait(const char *dm_name, struct mir_dev dev)
 {
 	uint64_t deadline_ms = cm_clock_ms() + udev_wait_s * 1000ULL;
-	char path[DMDEV_NAME_BYTES + 16];
+	char path[sizeof(struct kernel_name) + 16];
 	struct stat st;
 
-	(void)snprintf(path, sizeof(path), "/dev/mapper/%s", dm_name);
+	(void)snprintf(path, sizeof(path), "/dev/mapper/%s", private_name_apply(dm_name).text);
 	while (dm_udev_get_sync_support() && !is_udev_late &&
 	       (stat(path, &st) || st.st_rdev != makedev(dev.major, dev.minor))) {
 		if (cm_clock_ms() >= deadline_ms)
@@ -903,10 +907,11 @@ static int each_matching(const char *text, bool is_prefix, const char *uuid_pref
 		return failed(err, "list", "the device-mapper devices");
 	dmdev_list_hold();
 	for (; names->dev; names = (struct dm_names *)(void *)((char *)names + next)) {
-		if ((is_prefix ? !strncmp(names->name, text, strlen(text)) :
-				 strstr(names->name, text) != NULL) &&
+		const char *name = private_name_strip(names->name);
+
+		if ((is_prefix ? !strncmp(name, text, strlen(text)) : strstr(name, text) != NULL) &&
 		    !uuid_of(names->name, uuid) && !strncmp(uuid, uuid_prefix, strlen(uuid_prefix)))
-			fn(ctx, names->name, uuid);
+			fn(ctx, name, uuid);
 		next = names->next;
 		if (!next)
 			break;

@@ -35,6 +35,7 @@ struct dmdev_info {
 	bool is_suspended, is_read_only;
 	bool has_live_table;
 	char name[DMDEV_NAME_BYTES];
+	char kernel_name[DMDEV_NAME_BYTES];	/* differs if it is private (private_name.h) */
 };
 
 /* Look a device up by dm uuid. Returns 0 (info->exists false when there is none) or -EIO with @err.

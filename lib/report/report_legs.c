@@ -24,6 +24,7 @@
 #include "lib/activate/guard.h"
 #include "lib/activate/leg_devices.h"
 #include "lib/activate/target.h"
+#include "lib/device/private_name.h"
 #include "lib/device/queue_limits.h"
 #include "lib/report/aside.h"
 #include "lib/report/report_int.h"
@@ -187,7 +188,7 @@ static bool target_get(int type, const char *dm_name, struct target *target)
 	uint64_t start;
 
 	target->task = dm_task_create(type);
-	if (!target->task || !dm_task_set_name(target->task, dm_name) ||
+	if (!target->task || !dm_task_set_name(target->task, private_name_apply(dm_name).text) ||
 	    !dm_task_no_open_count(target->task) || !dm_task_no_flush(target->task) ||
 	    !dm_task_run(target->task) || !dm_task_get_info(target->task, &target->info))
 		return false;

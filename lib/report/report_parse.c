@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "lib/activate/real_layer.h"
+#include "lib/device/private_name.h"
 #include "lib/report/report_int.h"
 
 #define REGIONS_MAX	(1ull << 24)
@@ -87,6 +88,10 @@ static bool node_read(const struct object *object, struct report *report)
 
 static void name_make(struct report_mirror *mirror)
 {
+	const char *lvm_name = private_name_strip(mirror->dm_name);
+
+	/* cmirrord does not notice when a private device gets LVM's name. */
+	memmove(mirror->dm_name, lvm_name, strlen(lvm_name) + 1);
 	memcpy(mirror->top_name, mirror->dm_name, sizeof(mirror->top_name));
 	if (!strncmp(mirror->uuid, "LVM-", 4))
 		mirror->top_name[real_layer_top_len(mirror->dm_name)] = '\0';

@@ -10,6 +10,7 @@
 
 #include "lib/activate/target.h"
 #include "lib/device/dm_events.h"
+#include "lib/device/private_name.h"
 #include "lib/report/aside.h"
 #include "lib/report/report_int.h"
 
@@ -39,7 +40,7 @@ static void device_add(void *ctx, const struct dm_events_device *device)
 	if (!status.leg_count || targets->count == REPORT_MIRRORS_MAX)
 		return;
 	summary = &targets->at[targets->count++];
-	report_text(summary->dm_name, sizeof(summary->dm_name), device->name);
+	report_text(summary->dm_name, sizeof(summary->dm_name), private_name_strip(device->name));
 	for (uint32_t i = 0; i < status.leg_count; i++)
 		if (status.leg[i].is_alive && !status.leg[i].is_slow &&
 		    !status.leg[i].slow_write_us)

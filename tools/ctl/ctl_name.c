@@ -2,6 +2,7 @@
 /*
  * ctl_name.c - VG/LV to the log's uuid, through device-mapper's names and tables.
  */
+#include "lib/device/private_name.h"
 #include "tools/ctl/ctl.h"
 
 #include <errno.h>
@@ -117,7 +118,8 @@ static int table_uuid(const char *dm_name, char *uuid, size_t size)
 	task = dm_task_create(DM_DEVICE_TABLE);
 	if (!task)
 		return r;
-	if (dm_task_set_name(task, dm_name) && dm_task_no_open_count(task) && dm_task_run(task)) {
+	if (dm_task_set_name(task, private_name_apply(dm_name).text) &&
+	    dm_task_no_open_count(task) && dm_task_run(task)) {
 		(void)dm_get_next_target(task, NULL, &start, &length, &type, &params);
 		if (type)
 			r = -EMEDIUMTYPE;

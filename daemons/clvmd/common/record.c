@@ -15,6 +15,7 @@
 #include "base/file.h"
 #include "lib/daemon/file_lock.h"
 #include "lib/daemon/temporary.h"
+#include "lib/device/private_name.h"
 
 #define PATH_BYTES	256
 #define TEXT_BYTES	2048
@@ -212,6 +213,7 @@ void record_remove(const char *dm_uuid)
 	record_events_set(dm_uuid, 0);
 	(void)record_change_set(dm_uuid, NULL);
 	(void)temporary_mark_set(dm_uuid, TEMPORARY_NO, &(struct cm_errmsg){ "" });
+	private_names_forget(dm_uuid);
 }
 
 int record_monitor(const char *dm_uuid, bool is_on)

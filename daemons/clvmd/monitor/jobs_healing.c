@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* jobs_healing.c - the jobs for mirrors that are not in sync, and not active on this node. */
 #include <errno.h>
-#include <glob.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -105,27 +104,6 @@ static bool some_node_objects(const char *dm_uuid, const char *verb)
 			       dm_uuid) || objects;
 }
 
-/* Its agent LVM-activate takes any existing device for a started resource. */
-static bool pacemaker_runs(void)
-{
-	bool runs = false;
-	glob_t names;
-
-	if (glob("/proc/[0-9]*/comm", GLOB_NOSORT, NULL, &names))
-		return false;
-	for (size_t i = 0; i < names.gl_pathc && !runs; i++) {
-		FILE *file = fopen(names.gl_pathv[i], "re");
-		char name[32];
-
-		if (!file)
-			continue;
-		runs = fgets(name, sizeof(name), file) && !strncmp(name, "pacemaker", 9);
-		(void)fclose(file);
-	}
-	globfree(&names);
-	return runs;
-}
-
 /* The LV whose activation heals @lv. */
 static const struct model_lv *top_of(const struct model *model, const struct model_lv *lv)
 {
@@ -165,7 +143,7 @@ int job_heal(struct job_run *run)
 	int r;
 
 	if (dmdev_info(lv->dm_uuid, &info, &err) || info.exists ||	/* by plain LVM */
-	    may_be_shared(lv->dm_uuid, run->model) || pacemaker_runs() ||
+	    may_be_shared(lv->dm_uuid, run->model) ||
 	    some_node_objects(lv->dm_uuid, lv->listing.stale && !lv->listing.has_merge ?
 					   "leg-change" : "copy-query"))
 		return JOB_DEFERRED;
@@ -174,7 +152,7 @@ int job_heal(struct job_run *run)
 		(void)poll(NULL, 0, SECOND_LOOK_MS);
 	if (is_healed(run->lv) || !heal_may_begin())
 		return JOB_DEFERRED;
-	r = temporary_activate_sole(lv->vg->name, lv->listing.name, lv->dm_uuid, &err);
+	r = temporary_activate_for_healing(lv->vg->name, lv->listing.name, lv->dm_uuid, true, &err);
 	if (r == -EALREADY)
 		return JOB_DEFERRED;
 	if (r)
@@ -190,14 +168,14 @@ int healing_activate(const struct mir *mir, struct cm_errmsg *err)
 {
 	int r = -EAGAIN;
 
-	cm_err_set(err, "it is inactive, and Pacemaker or an older release may manage it");
-	if (pacemaker_runs() ||
-	    (!may_be_shared(mir->dm_uuid, NULL) && some_node_objects(mir->dm_uuid, "leg-change")))
+	cm_err_set(err, "it is inactive, and an older release may manage it");
+	if (!may_be_shared(mir->dm_uuid, NULL) && some_node_objects(mir->dm_uuid, "leg-change"))
 		return -EPERM;
 	(void)poll(NULL, 0, SECOND_LOOK_MS);
 	cm_err_set(err, "a command is using the mirror");
 	if (heal_may_begin() && !may_be_shared(mir->dm_uuid, NULL)) {
-		r = temporary_activate(mir->vg_name, mir->top_name, mir->top_dm_uuid, err);
+		r = temporary_activate_for_healing(mir->vg_name, mir->top_name, mir->top_dm_uuid,
+						   false, err);
 		if (r == -EAGAIN)	/* plain LVM has its lock */
 			r = -EBUSY;
 	}

@@ -26,9 +26,12 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/leftover.h"
+#include "lib/activate/private_devices.h"
+#include "lib/activate/resource_agent.h"
 #include "lib/daemon/autostart.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/temporary.h"
+#include "lib/device/private_name.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/mirror/vg_policy.h"
 
@@ -143,9 +146,14 @@ static int check_rollback(const struct work *w, struct cm_errmsg *err)
 	return -EBUSY;
 }
 
+static bool is_healing(const struct work *w)
+{
+	return w->own && !strcmp(w->own, TEMPORARY_OWN_HEALING);
+}
+
 static bool is_temporary(const struct work *w)
 {
-	return w->own && !strcmp(w->own, TEMPORARY_OWN);
+	return is_healing(w) || (w->own && !strcmp(w->own, TEMPORARY_OWN));
 }
 
 /* A merge, a stopped csnapd or many snapshots. A command that changes the LV starts no merge. */
@@ -300,6 +308,7 @@ static int take_down(struct cm_errmsg *err)
 		return r;
 	}
 	(void)temporary_mark_set(up.mir->dm_uuid, TEMPORARY_NO, &second);
+	private_names_forget(up.mir->dm_uuid);
 	/* t0: a node is being fenced, and the DLM waits; t1: we do not, any more; t2: it is fenced,
 	 * and lvmlockd gets the lock, for nobody. A scan gives it back. */
 	if (up.may_be_locked) {
@@ -337,7 +346,10 @@ static int prepare_devices(struct work *w, struct cm_errmsg *err)
 	timed_flush(w->pvs);	/* plain LVM, or a node that died, may have made the last commit */
 	if (leftover_remove(up.mir->dm_name, up.mir->dm_uuid, LEFTOVER_RETRY_MS, err))
 		work_say("log %s", err->text);	/* what is in the way has its own error */
-	return up.mir->is_plain ? 0 : mirror_up_prepare(&up.data, w, err);
+	private_names_forget(up.mir->dm_uuid);
+	if (is_healing(w) && resource_agent_may_manage(w->vg))
+		r = private_devices_plan(up.mir, err);
+	return r || up.mir->is_plain ? r : mirror_up_prepare(&up.data, w, err);
 }
 
 /* Cheap questions before the costly ones: this one is asked every few seconds until locking is
@@ -406,7 +418,15 @@ static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
 
 static bool invites_others(const struct work *w)
 {
-	return w->is_all || (w->is_auto && !vg_policy_of(mir_vg_tags(up.mir)).is_local);
+	return w->is_all || (w->is_auto && !vg_policy_of(mir_vg_tags(up.mir)).is_local &&
+			     !resource_agent_holds(w->vg));
+}
+
+/* An agent stops the lockspace with its last LV, and alone decides what the node runs next. */
+static bool is_in_standby(const struct work *w)
+{
+	return w->is_all && !w->own && !w->is_local_provider && !vg_lockspace_instance(w->vg) &&
+	       resource_agent_may_manage(w->vg);
 }
 
 static int prepare_by_metadata(struct work *w, struct cm_errmsg *err)
@@ -455,6 +475,11 @@ static int up_prepare(struct work *w, struct cm_errmsg *err)
 		up.was_active = true;
 		return degraded_force_resume(w, err);
 	}
+	if (!r && is_in_standby(w)) {
+		up.is_skipped = true;
+		(void)snprintf(w->note, sizeof(w->note), "not activated: the VG is stopped");
+		return 0;
+	}
 	if (!r)
 		r = check_started(w, err);
 	if (!r)
@@ -478,10 +503,12 @@ static int plain_start(struct cm_errmsg *err)
 static int up_go(struct work *w, struct cm_errmsg *err)
 {
 	struct cm_errmsg undo_err;
-	int r;
+	int r = up.was_active && !is_healing(w) ? private_devices_publish(up.mir, err) : 0;
 
-	if (up.is_skipped)
-		return 0;
+	if (r && take_down(&undo_err))
+		work_say("log undo: %s", undo_err.text);
+	if (r || up.is_skipped)
+		return r;
 	if (up.was_active) {
 		autostart_exclude(w->vg, w->dm_uuid);
 		(void)snprintf(w->note, sizeof(w->note), "was active");

@@ -20,6 +20,7 @@
 #include "lib/daemon/memlock.h"
 #include "lib/daemon/temporary.h"
 #include "lib/device/dmdev.h"
+#include "lib/device/private_name.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/reap.h"
 #include "lib/metadata/move.h"
@@ -550,6 +551,7 @@ void work_forget(const struct record *record, bool stays_down)
 	down.rollback = RECORD_ROLLBACK_NONE;
 	(void)record_monitor(record->dm_uuid, true);
 	(void)temporary_mark_set(record->dm_uuid, TEMPORARY_NO, &err);
+	private_names_forget(record->dm_uuid);
 	record_reload_set(record->dm_uuid, NULL);
 	(void)record_change_set(record->dm_uuid, NULL);
 	(void)alarm_clear(ALARM_TABLE_MISMATCH, record->dm_uuid);

@@ -5,6 +5,7 @@
 
 #include "lib/daemon/command_stream.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_agent.h"
 #include "tools/cmlvm/ops/cmlvm_former_pv.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
@@ -58,6 +59,7 @@ static int parsed_run(struct opts *opts)
 	ask_set_quiet(opts_count(opts, "quiet"));
 	if (partial_activation_is_refused(opts) || former_pv_refuses(opts))
 		return STOCK_FAILED;
+	agent_command_prepare(opts);
 	healing_yield(opts);
 	/* pvmove asks the guard only about what it leaves to plain LVM. */
 	if (strcmp(name, "pvmove") != 0 && guard_refuses(opts))

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/activate/resource_agent.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdbool.h>
@@ -167,6 +168,10 @@ static bool create_read(struct create *create)
 			opts_value(opts, "activate"));
 		return false;
 	}
+	/* As for a linear LV, and as the agent will activate it from now on. */
+	if (create->activation == OPT_ACT_SHARED && resource_agent_holds(create->lv.vg) &&
+	    !strchr(opts_value(opts, "activate") ?: "", 's'))
+		create->activation = OPT_ACT_EXCLUSIVE;
 	create->mirror.is_core_log =
 		opts_has(opts, "corelog") || (mirrorlog && !strcmp(mirrorlog, "core"));
 	create->mirror.copies = log_copies_asked(opts);

@@ -3,9 +3,9 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "lib/activate/resource_agent.h"
 #include "lib/device/dmdev.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
@@ -119,12 +119,12 @@ static void take_back(const struct vg_lv *lv, int rc, const struct opts *opts)
 /*
  * Whom -asy and -an are for. A resource agent runs on each node, for that node, and expects what
  * stock lvm does: a stop that fails because another node uses the mirror would have this one
- * fenced. The OCF standard gives every agent this variable. A linear LV keeps stock lvm's rules
- * while pvmove makes it a mirror. A VG's policy asks for the same on behalf of Incus.
+ * fenced. A linear LV keeps stock lvm's rules while pvmove makes it a mirror. A VG's policy asks
+ * for the same on behalf of Incus.
  */
 static enum clvmd_scope usual_scope(const struct vg_lv *lv)
 {
-	return getenv("OCF_RESOURCE_INSTANCE") || lv->is_moving_plain || lv->policy.is_local ?
+	return resource_agent_is_caller() || lv->is_moving_plain || lv->policy.is_local ?
 	       CLVMD_LOCAL : CLVMD_ALL;
 }
 

@@ -8,6 +8,7 @@
 #include <sys/utsname.h>
 
 #include "lib/activate/autoact.h"
+#include "lib/activate/resource_agent.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
@@ -70,6 +71,8 @@ int act_shared_plan(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 		(scope == CLVMD_LOCAL_AUTO && is_overridden("activation/" AUTOACT_AUTO_LIST));
 	int r = 0;
 
+	if (scope == CLVMD_ALL && resource_agent_holds(lv->vg))
+		scope = CLVMD_LOCAL;
 	*plan = (struct shared_activation){ .scope = scope, .access = CLVMD_BY_LISTS };
 	if (precheck_devices_are_refused(lv, opts, DEVICES_OF_LV))
 		return -EINVAL;

@@ -4,7 +4,8 @@
  *
  * Each node's clvmd applies the activation lists of that node's lvm.conf. Lists and host tags from
  * --config or LVM_SYSTEM_DIR are evaluated here and replace those of this node. If they exclude the
- * LV, no node activates it; if they make it read-only, only this node does.
+ * LV, no node activates it; if they make it read-only, only this node does. The same goes
+ * for a VG that a resource agent runs exclusively here.
  */
 #ifndef CMLVM_ACT_SHARED_H
 #define CMLVM_ACT_SHARED_H

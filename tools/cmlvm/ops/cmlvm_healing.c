@@ -57,16 +57,22 @@ static bool may_concern(struct yield *yield, const struct lv_path *lv)
 	return takes_many && !yield->opts->positional_count;
 }
 
-static void mirror_yield(struct yield *yield, const char *name)
+void healing_yield_vg(const char *vg)
 {
 	struct cm_errmsg ignored;
+
+	(void)cluster_request(TIMEOUT_S, NULL, NULL, &ignored, "heal-yield %s", vg);
+}
+
+static void mirror_yield(struct yield *yield, const char *name)
+{
 	struct lv_path lv;
 
 	if (!resolve_lv(name, NULL, &lv) || args_hold(&yield->done, lv.vg) ||
 	    !may_concern(yield, &lv))
 		return;
 	args_add(&yield->done, lv.vg);
-	(void)cluster_request(TIMEOUT_S, NULL, NULL, &ignored, "heal-yield %s", lv.vg);
+	healing_yield_vg(lv.vg);
 }
 
 static void scrubbed_yield(void *yield, const struct scrub_mirror *mirror)

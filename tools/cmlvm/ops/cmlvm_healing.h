@@ -10,5 +10,7 @@
  * and pauses the healing. If that fails, the command meets an ordinary local activation.
  */
 void healing_yield(const struct opts *opts);
+/* The same for all of @vg, whatever this node knows of it. */
+void healing_yield_vg(const char *vg);
 
 #endif

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/activate/resource_agent.h"
+
+#include <glob.h>
+#include <libdevmapper.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "lib/daemon/paths.h"
+#include "lib/device/dmdev.h"
+
+#define AGENT_DIR	CM_RUN_DIR "/agents"
+#define PACEMAKER_CIB	"/var/lib/pacemaker/cib/cib.xml"
+
+struct path {
+	char text[PATH_MAX];
+};
+
+static struct path path_of(const char *vg, const char *fact)
+{
+	struct path path;
+
+	(void)snprintf(path.text, sizeof(path.text), AGENT_DIR "/%s.%s", vg, fact);
+	return path;
+}
+
+/* The OCF standard gives every agent this variable. */
+bool resource_agent_is_caller(void)
+{
+	return getenv("OCF_RESOURCE_INSTANCE");
+}
+
+void resource_agent_note(const char *vg, enum agent_step step)
+{
+	(void)mkdir(CM_RUN_DIR, 0700);
+	(void)mkdir(AGENT_DIR, 0700);
+	(void)mknod(path_of(vg, "used").text, S_IFREG | 0600, 0);
+	if (step == AGENT_TAKES_VG)
+		(void)mknod(path_of(vg, "held").text, S_IFREG | 0600, 0);
+	else if (step == AGENT_RELEASES_VG)
+		(void)unlink(path_of(vg, "held").text);
+}
+
+static bool pacemaker_runs(void)
+{
+	bool runs = false;
+	glob_t names;
+
+	if (glob("/proc/[0-9]*/comm", GLOB_NOSORT, NULL, &names))
+		return false;
+	for (size_t i = 0; i < names.gl_pathc && !runs; i++) {
+		FILE *file = fopen(names.gl_pathv[i], "re");
+		char name[32];
+
+		if (!file)
+			continue;
+		runs = fgets(name, sizeof(name), file) && !strncmp(name, "pacemaker", 9);
+		(void)fclose(file);
+	}
+	globfree(&names);
+	return runs;
+}
+
+bool resource_agent_may_manage(const char *vg)
+{
+	return !access(path_of(vg, "used").text, F_OK) || !access(PACEMAKER_CIB, F_OK) ||
+	       pacemaker_runs();
+}
+
+struct search {
+	const char *vg;
+	bool is_found;
+};
+
+static void device_check(void *ctx, const char *dm_name, const char *dm_uuid)
+{
+	char *vg = strndupa(dm_name, DMDEV_NAME_BYTES), *lv, *layer;
+	struct search *search = ctx;
+
+	(void)dm_uuid;
+	search->is_found |= dm_split_lvm_name(NULL, NULL, &vg, &lv, &layer) &&
+			    !strcmp(vg, search->vg);
+}
+
+bool resource_agent_holds(const char *vg)
+{
+	struct search search = { vg, false };
+	struct cm_errmsg ignored;
+
+	if (access(path_of(vg, "held").text, F_OK))
+		return false;
+	if (dmdev_each("LVM-", device_check, &search, &ignored) || search.is_found)
+		return true;
+	/* Without a device, the agent's stop runs no command. */
+	resource_agent_note(vg, AGENT_RELEASES_VG);
+	return false;
+}

@@ -1,0 +1,67 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Changes in a VG that LVM-activate runs leave nothing on the passive node, so the VG fails over.
+# They also work while a node is in standby.
+# long
+# subjects: systemd activation
+# rig: pair-arrays --module all
+. "$RIG_SRC/test/shell/lib/domains.sh"
+. "$RIG_SRC/test/shell/lib/agent.sh"
+
+agent_parameters=(activation_mode=exclusive)
+# change COMMAND: on node 1, and the agent finds nothing on node 2.
+change() {
+	on 1 "$1"
+	check_stopped 2
+}
+# changes NAME ACTIVATION
+changes() {
+	change "lvcreate -qq -y $2 -L4M -n $1 vg /dev/mapper/a"
+	change "lvconvert -qq -y -i1 --type mirror -m1 vg/$1 /dev/mapper/[ab]"
+	change "lvcreate -qq -y -s -L4M -n $1_snap vg/data && lvextend -qq -L+4M vg/$1_snap"
+	change "lvremove -qq -y vg/$1_snap && lvextend -qq -L+4M vg/$1"
+	change "pvmove -qq -i1 -n $1 /dev/mapper/a /dev/mapper/c"
+	change "lvrename -qq vg $1 $1_new && lvchange -y --resync vg/$1_new"
+	change "lvremove -qq -y vg/$1_new"
+}
+
+clvmd_anew --name cm-lvmd
+arrays_vg a b c
+
+echo '== a VG with only a linear LV gets mirrors'
+on 1 lvcreate -qq -an -Zn -L4M -n linear vg
+agent 1 start
+change 'lvcreate -qq -y -m1 -L4M -n data vg'
+[ "$(get_lv 1 vg/data lv_active_exclusively)" ] || die "vg/data is not exclusive"
+check_refusal 2 'exclusive|locked' lvchange -aly vg/data
+change 'lvcreate -qq -y -asy -m1 -L4M -n shared vg'
+change 'lvcreate -qq -y -aay -m1 -L4M -n auto vg'
+change 'lvchange -an vg/shared && lvchange -ay vg/shared'
+change 'cmirrorctl policy vg --mirrors 1 --apply && lvcreate -qq -y -L4M -n ruled vg'
+change 'cmirrorctl policy vg --mirrors 0'
+changes one -aey
+
+echo '== it fails over'
+agent 1 stop
+agent 2 start
+for lv in linear data shared auto ruled; do is_active_on $lv 2; done
+check_stopped 1
+agent 2 stop
+
+echo '== a node is in standby'
+agent_parameters=(activation_mode=shared lvname=data)
+agent 1 start
+fails on 2 test -e /sys/kernel/dlm/lvm_vg
+change 'lvcreate -qq -y -m1 -L4M -n more vg'
+change 'lvchange -asy vg/shared'
+changes two -asy
+agent 2 start
+is_active_on data '1 2'
+agent 2 start lvname=more
+is_active_on more '1 2'
+
+echo '== an agent for one LV leaves the others to the cluster'
+on 1 lvcreate -qq -y -m1 -L4M -n last vg
+is_active_on last '1 2'
+arrays_remove
+agents_forget
