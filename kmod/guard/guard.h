@@ -10,7 +10,7 @@
  *	guard_proc.c	what clvmd reads and sets
  *
  * A device gets only the module's bios and pages, and only its worker can block on it. A request is
- * abandoned only if the cluster has dropped its leg, and clvmd has taken the hold of its device.
+ * abandoned only if its leg has been dropped, and clvmd has taken the hold of its device.
  *
  * cmk_mutex protects all that a device's lock does not. Times are in ticks of the timer, so a
  * paused machine finds nothing overdue.
@@ -66,6 +66,7 @@ struct guard {
 	dev_t dev;			/* of the leg or log copy */
 	u32 deadline_s;
 	bool is_dropped;
+	bool is_given_up;		/* dropped by clvmd, in a mirror without leg states */
 	unsigned long written_at;	/* when it was last found not dropped */
 	unsigned long known_at;		/* until when its mirror has followed the cluster */
 	bool is_cut_off;		/* new I/O fails; read without a lock */

@@ -173,8 +173,11 @@ void guard_review(void)
 	had_devices = !list_empty(&guard_devices);
 	list_for_each_entry(device, &guard_devices, list)
 		age_update(device);
-	hash_for_each(guard_table, bucket, guard, by_dev)
-		guard->is_dropped = false;
+	hash_for_each(guard_table, bucket, guard, by_dev) {
+		guard->is_dropped = guard->is_given_up;
+		if (guard->is_given_up)
+			guard->known_at = guard_ticks;
+	}
 	list_for_each_entry(log, &cmk_logs, list)
 		mirror_review(log);
 	hash_for_each(guard_table, bucket, guard, by_dev) {

@@ -39,7 +39,7 @@ void act_init(struct act *act, const struct mir *mir)
 {
 	memset(act, 0, sizeof(*act));
 	act->mir = mir;
-	if (mir->has_log && guard_is_available())
+	if ((mir->has_log || mir->has_temporary_leg) && guard_is_available())
 		act->deadline_s = vg_policy_of(mir_vg_tags(mir)).io_deadline_s;
 }
 
@@ -262,7 +262,10 @@ static bool maps_a_pv(const struct mir_seg *seg)
 /* A guard that came later could not take over I/O that already hangs. 0 or -ENOMEM. */
 static int tables_guard(const struct act *act, const struct mir_sub *sub, struct tables *t)
 {
-	if (!act->deadline_s)
+	const struct mir *mir = act->mir;
+
+	/* Without leg states, only the destination of a move can be given up. */
+	if (!act->deadline_s || (!mir->has_log && sub != &mir->leg[mir->leg_count - 1]))
 		return 0;
 	t->guarded = calloc(t->count, sizeof(*t->guarded));
 	t->guard_params = calloc(sub->seg_count, GUARD_PARAMS_BYTES);

@@ -70,15 +70,31 @@ struct guard_status guard_status_of(dev_t dev)
 	return search.found;
 }
 
-int guard_hold_set(dev_t dev, bool is_held)
+static int setting_write(const char *path, dev_t dev, const char *key, bool value)
 {
-	int r, fd = open(DEVICES_FILE, O_WRONLY | O_CLOEXEC);
+	int r, fd = open(path, O_WRONLY | O_CLOEXEC);
 
 	if (fd < 0)
 		return errno == ENOENT ? -ENODEV : -errno;
-	r = dprintf(fd, "%u:%u held=%d", major(dev), minor(dev), is_held) < 0 ? -errno : 0;
+	r = dprintf(fd, "%u:%u %s=%d", major(dev), minor(dev), key, value) < 0 ? -errno : 0;
 	(void)close(fd);
 	return r;
+}
+
+int guard_hold_set(dev_t dev, bool is_held)
+{
+	return setting_write(DEVICES_FILE, dev, "held", is_held);
+}
+
+int guard_drop(const char *dm_uuid, struct cm_errmsg *err)
+{
+	struct dmdev_info info;
+	int r = dmdev_info(dm_uuid, &info, err);
+
+	if (r || !info.exists)
+		return r;
+	cm_err_set(err, "cannot write to " TABLES_FILE);
+	return setting_write(TABLES_FILE, makedev(info.dev.major, info.dev.minor), "dropped", true);
 }
 
 int guard_late_writes_each(void (*fn)(void *ctx, const struct late_write *write), void *ctx)

@@ -123,6 +123,27 @@ int move_edit_start(const char *text, const char *vg_name, const char *lv_name, 
 	return r;
 }
 
+/* ---- failure ---- */
+
+static int fail(struct mir_edit *e, const void *arg)
+{
+	const struct move *move = e->mir->move;
+
+	(void)arg;
+	if (!move || !move->destination_lv) {
+		cm_err_set(e->src.err, "%s/%s is not being moved", e->src.vg_name, e->mir->lv_name);
+		return -EALREADY;
+	}
+	return mir_edit_word_set(e, mir_edit_child(e->lvs, move->destination_lv, false), "tags",
+				 MOVE_TAG_FAILED, true);
+}
+
+int move_edit_fail(const char *text, const char *vg_name, const char *lv_name, char **out,
+		   struct cm_errmsg *err)
+{
+	return mir_edit_run(text, vg_name, lv_name, fail, NULL, out, err);
+}
+
 /* ---- finish ---- */
 
 /* NULL without memory. */
@@ -189,6 +210,11 @@ static int finish(struct mir_edit *e, const void *order)
 	if (!mir->move) {
 		cm_err_set(e->src.err, "%s/%s is not being moved", mir->vg_name, mir->lv_name);
 		return -EALREADY;
+	}
+	if (mir->move->has_failed) {
+		cm_err_set(e->src.err, "the destination of %s/%s has missed the I/O deadline, so "
+			   "the move can only be aborted", mir->vg_name, mir->lv_name);
+		return -EIO;
 	}
 	mir_edit_tag_drop(lv, mir->move->tag);
 	if (mir->move->destination_lv) {

@@ -131,6 +131,7 @@ static int destination_read(struct mir_src *src, const char *name, struct move *
 	int r = mir_src_sub(src, name, &to);
 
 	move->destination_lv = name;
+	move->has_failed = mir_src_has_word(mir_src_lv(src, name), "tags", MOVE_TAG_FAILED);
 	if (r == -ENOMEM)
 		return r;
 	if (r || !list)

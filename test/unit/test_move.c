@@ -75,6 +75,20 @@ static void finish_check(const char *text, const char *map)
 	free(finished);
 }
 
+static void failure_check(const char *text)
+{
+	char *failed = NULL, *unused = NULL;
+	struct cm_errmsg err;
+	struct mir *mir;
+
+	CM_ASSERT(!move_edit_fail(text, "vg", "data", &failed, &err));
+	mir = parse(failed);
+	OK(mir->move->has_failed && mir->move->range_count, "a failed move keeps its tables");
+	IS_INT(move_edit_finish(failed, "vg", "data", &unused, &err), -EIO, "and cannot finish");
+	mir_free(mir);
+	free(failed);
+}
+
 static void test_stripe(void)
 {
 	char *text = NULL, *unused = NULL;
@@ -94,6 +108,7 @@ static void test_stripe(void)
 	bits_free(&regions);
 	mir_free(mir);
 	IS_INT(move_edit_start(text, "vg", "data", &unused, &err), -EBUSY, "one move at a time");
+	failure_check(text);
 	finish_check(text, "4:a10b20 4:c50b22 8:a14b24 2:c52b28 2:d7b29");
 
 	strstr(text, ":18+2")[1] = '7';

@@ -15,6 +15,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/monitor/jobs.h"
@@ -171,6 +172,9 @@ bool pv_is_drained(const struct model_pv *pv)
 	struct cm_errmsg ignored;
 
 	if (guard.dev && (guard.is_draining || guard.prompt_s < PROMPT_S))
+		return false;
+	/* The module forgets a PV whose tables were replaced while it was hidden. */
+	if (pv->hidden_ms && cm_clock_ms() < pv->hidden_ms + PROMPT_S * 1000ULL)
 		return false;
 	return !pv->vg->lockspace || !pv_hold_check(pv->vg->name, pv->label, &ignored);
 }

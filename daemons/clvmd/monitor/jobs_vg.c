@@ -23,6 +23,7 @@
 #include "lib/metadata/discards.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/metadata_search.h"
+#include "lib/metadata/move.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/metadata/store_layer.h"
 #include "lib/mirror/extent_map.h"
@@ -232,6 +233,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 		inventory_add_log(pass->inventory, pass->previous, mir, lv, pass->copies, listing);
 	if (mir->is_store)
 		(void)snprintf(listing->origin, sizeof(listing->origin), "%s", mir->top_dm_uuid);
+	listing->has_failed_move = mir->move && mir->move->has_failed;
 	listing->has_merge = mir->merging && !mir->merging->is_marked_invalid;
 	if (pass->run->vg->lockspace && !(lv && lv_is_active(lv))) {
 		mir_locate(mir, pass->copies);

@@ -51,6 +51,7 @@ static const struct {
 	[JOB_RELOCK]	   = { IN_CHILD, job_relock },
 	[JOB_QUEUE_LIMITS] = { IN_CHILD, job_queue_limits },
 	[JOB_GUARDS]	   = { IN_CHILD, job_guards },
+	[JOB_DROP_MOVE]	   = { IN_CHILD, job_drop_move },
 	[JOB_HELD_STORE]   = { IN_CHILD, job_held_store },
 	[JOB_FIND_STORE]   = { IN_CHILD, job_find_store },
 	[JOB_END_MERGE]	   = { IN_CHILD, job_end_merge },

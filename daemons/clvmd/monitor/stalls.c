@@ -284,7 +284,9 @@ static void mirror_check(struct search *search, const struct model_lv *lv)
 		return;
 	(void)snprintf(text, sizeof(text), "I/O has hung for over %u s: %s", IO_STALL_MS / 1000,
 		       search->sub_lvs);
-	stall_raise(search, lv, ALARM_IO_HUNG, text,
+	stall_raise(search, lv, ALARM_IO_HUNG, text, lv->vg && lv->vg->deadline_s ?
+		    "restore the path to that disk; the I/O deadline drops a leg only if another "
+		    "one is current and works" :
 		    "restore the path to that disk, or make its I/O fail so that the mirror can be "
 		    "repaired (multipath: no_path_retry); cmirrorctl leg offline lets new I/O go "
 		    "on, and cmirrorctl policy --io-deadline prevents this");

@@ -20,6 +20,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_RELOCK]	   = { "relock",         4,   5,  600,  3,  3 },
 	[JOB_QUEUE_LIMITS] = { "queue-limits",   4,   5,  300,  2, 60 },
 	[JOB_GUARDS]	   = { "guards",         4,   2,  300,  1,  4 },
+	[JOB_DROP_MOVE]	   = { "drop-move",      1,  10,  300,  1,  4 },
 	[JOB_HELD_STORE]   = { "held-store",     4,   5,  300,  2,  8 },
 	[JOB_FIND_STORE]   = { "find-store",     2,   5,  300,  0,  0 },
 	[JOB_END_MERGE]	   = { "end-merge",      4,   5,  360,  3, 10 },

@@ -74,6 +74,7 @@ struct model_pv {
 	bool is_offline;		/* the logs show an offline leg on it, and no live one */
 	struct guard_status guard;
 	uint64_t hide_ms;		/* from when it counts as missing; 0 = it does not hang */
+	uint64_t hidden_ms;		/* when it was last hidden for a missed deadline */
 	/* Derived in each pass */
 	struct pv_summary {
 		bool is_hung, has_live_leg, has_failed_leg, has_leg_to_test;
@@ -105,6 +106,7 @@ struct lv_listing {
 	char origin[CVW_DM_UUID_BYTES];	/* of a store, or "" */
 	bool fences;			/* its VG has a limit for cut-off nodes */
 	bool has_merge;			/* that runs here, or could */
+	bool has_failed_move;
 	enum staleness stale;
 	uint32_t short_legs;		/* see short_lun_legs() */
 	bool is_synced, is_unsynced;	/* it is inactive, and its log says so */
@@ -196,7 +198,7 @@ struct model_lv {
 	struct pace refresh_pace, heal_pace, rewrite_pace;
 
 	struct job reload, cleanup, rewrite, extend, unmount, prune, relock, held_store, end_merge;
-	struct job queue_limits, guards;
+	struct job queue_limits, guards, drop_move;
 	struct job heal, end_heal, compare;
 	struct job find_store;
 	struct job refresh;		/* option: no writer waits for it */
@@ -290,6 +292,12 @@ static inline bool lv_may_have_devices(const struct model_lv *lv)
 {
 	return lv->record.phase && lv->record.phase != RECORD_DOWN &&
 	       lv->record.phase != RECORD_UNLOCKING;
+}
+
+/* It runs a move with a core log. A disk log must have leg states for that. */
+static inline bool lv_runs_core_move(const struct model_lv *lv)
+{
+	return lv->record.move != RECORD_MOVE_NONE && lv->images && !lv->has_leg_states;
 }
 
 /* Plain LVM has activated it, in a shared VG. */

@@ -14,7 +14,8 @@ static enum move_verdict copy_judge(const struct model_lv *lv)
 	if (down)
 		return down == leg_set_temporary(&legs->set) && !legs->states.offline ?
 			       MOVE_ABORT : MOVE_WAIT;
-	if (!legs->set.count && lv->log.has_failed_leg)
+	if ((!legs->set.count && lv->log.has_failed_leg) ||
+	    (lv->listed_ms > lv->changed_ms && lv->listing.has_failed_move))
 		return MOVE_ABORT;
 	return lv->log.is_copied ? MOVE_FINISH : MOVE_WAIT;
 }
