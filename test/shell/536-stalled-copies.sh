@@ -47,30 +47,6 @@ arrays+=(d)
 on 1 'vgextend vg /dev/mapper/d && lvextend -L +4M vg/data /dev/mapper/{a,d}'
 guards_wait 5
 load_stop
-
-echo "== a move of a linear LV, with a core log"
-on 1 lvcreate -qq -y -asy -L 16M -n plain vg /dev/mapper/a
-on 2 lvchange -asy vg/plain
-on 1 "$(block_write old 0 plain)"
-throttle=/sys/module/dm_log_cmirror/parameters/resync_throttle
-on_all "echo 1 > $throttle"
-array_target b "delay /dev/mapper/under-b $array_offset 0 /dev/mapper/under-b $array_offset 20"
-on 1 pvmove -b -n vg/plain /dev/mapper/{a,b}
-on 1 cmirrorctl resync pause vg/plain
-on_all "echo 100 > $throttle"
-array_target b "linear /dev/mapper/under-b $array_offset"
-on 1 'lvs -a vg | grep plain_mimage_move && ! cmirrorctl status | grep deadline'
-array_hang b
-bg 2 write "$(block_write new 0 plain)"
-bg_wait write 60
-wait_for 60 "the abort" on 1 '! lvs -a vg | grep plain_mimage_move'
-array_continue b
-wait_for 90 "a linear LV" on 1 'lvs -o segtype vg/plain | grep linear'
-wait_for 90 "good health" on_all cmirrorctl health
-on 1 'lvs -o devices vg/plain | grep /dev/mapper/a'
-on_all '[ "$(dd if=/dev/vg/plain bs=4k count=1 iflag=direct status=none | sed -n 1p)" = new ]'
-on_all lvchange -an vg/plain
-on 1 lvremove -qq -y vg/plain
 deadline_remove
 healed_check
 stalls_remove

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "lib/activate/data_device.h"
@@ -17,8 +16,13 @@ static bool has_core_move(const struct mir *mir)
 	return mir->move && mir->move->range_count && mir->has_temporary_leg && !mir->has_log;
 }
 
+static bool lacks_tag(const struct mir *mir)
+{
+	return has_core_move(mir) && !mir->move->has_failed;
+}
+
 /* Under the VG lock. */
-static int tag_commit(struct work *w, struct cm_errmsg *err)
+static int tag_commit(const struct work *w, struct cm_errmsg *err)
 {
 	char *text = NULL, *edited = NULL;
 	const char *words;
@@ -31,22 +35,32 @@ static int tag_commit(struct work *w, struct cm_errmsg *err)
 	}
 	free(edited);
 	free(text);
-	return r == -EALREADY ? 0 : r;
+	return r;
+}
+
+/* The array may hang on this node alone, so the commit is not left to a node that sees more. */
+static int failure_record(struct work *w, struct cm_errmsg *err)
+{
+	int r = work_vg_lock(w, err);
+
+	if (!r && lacks_tag(w->mir))
+		r = tag_commit(w, err) ?: work_read_any(w, true, err);
+	work_vg_unlock();
+	transaction_notify();
+	return r;
 }
 
 int failed_move_drop(struct work *w, struct cm_errmsg *err)
 {
-	/* Without the VG lock: an abort may have it, and wait for this node's requests. */
-	int r = work_read_any(w, true, err);
 	const struct mir_sub *leg;
+	int r;
 
-	if (!r && has_core_move(w->mir) && !w->mir->move->has_failed) {
-		r = work_vg_hold(w, w->mir->vg_lock_args, COMMIT_ANY_NODE, err) ?:
-		    tag_commit(w, err);
-		work_vg_unlock();
-		r = r ?: work_read_any(w, true, err);
-	}
-	if (r || !has_core_move(w->mir) || !w->mir->move->has_failed)
+	/* An abort may have the VG lock, and be suspending the LV, which waits for this drop. */
+	work_disks_only(w, true);
+	r = work_read_any(w, true, err);
+	if (!r && lacks_tag(w->mir))
+		r = failure_record(w, err);
+	if (r || !has_core_move(w->mir) || lacks_tag(w->mir))
 		return r;
 	leg = &w->mir->leg[w->mir->leg_count - 1];
 	return guard_drop(data_device_of_sub(w->mir, leg).uuid, err);
