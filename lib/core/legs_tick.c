@@ -126,8 +126,9 @@ uint64_t legs_tick_due_ms(const struct cml *log)
 		return commit_ms + DEGRADED_MS;
 	if (log->legs.ticks.is_urgent)
 		return 0;
+	/* It is worth waiting only for more copies. */
 	if (cml_is_coordinator(log) && legs_copied_await_tick(log))
-		return log->oos_count ? commit_ms + sticky_ms / 2 : 0;
+		return log->oos_count && cml_throttle_regions(log) ? commit_ms + sticky_ms / 2 : 0;
 	return log->legs.ticks.asked_ms + HOT_BATCHES * sticky_ms;
 }
 

@@ -71,6 +71,12 @@ static const char copy_during_tick[] =
 	COPY(2) "flow ...\n"
 	IS("show 1", "slot0\n> oos");
 
+static const char copy_before_pause[] =
+	"poses 1\n" RESYNCING(5) COPY(0) "flow ...\n"
+	IS("show 1", "slot0\n> oos 0 2")
+	DO("pause 1 1")
+	IS("show 1", "slot0\n> oos 2");
+
 #define COMPARING \
 	TWO_MODULES DO("ksays 2 2") DO("wait 2000") DO("reach 1 2 2") DO("reach 2 2 2") \
 	DO("compared 1 0 8") IS("states 1", "current failed, missed 1, compares from 8")
@@ -99,6 +105,7 @@ int main(void)
 	trace_play("a deactivation needs a TICK that began after its writes", write_during_tick);
 	trace_play("a failed leg has missed the copies of its last generation", copy_is_missed);
 	trace_play("a resync continues during a TICK, and ends with another", copy_during_tick);
+	trace_play("a pause stores the progress at once", copy_before_pause);
 	trace_play("a leg returns after its comparison, and gets what differs", compared);
 	trace_play("the comparison begins again if the leg was away", comparison_interrupted);
 	trace_play("or if there is a new coordinator", comparer_fails);
