@@ -96,7 +96,7 @@ static int down_check(struct work *w, struct cm_errmsg *err)
 {
 	const struct layer_ops *layer;
 	struct dmdev_info info;
-	bool is_given_back;
+	bool is_former;
 	int r;
 
 	down.has_record = !record_read(w->dm_uuid, &down.record);
@@ -105,9 +105,9 @@ static int down_check(struct work *w, struct cm_errmsg *err)
 	 * The probe refuses a linear table. A command on this node asks for one if the LV has just
 	 * gone back to plain LVM, as at the end of a merge.
 	 */
-	is_given_back = r == -EBADMSG && w->own && !strcmp(w->own, "default");
-	if (is_given_back ||
-	    (r == -EBADMSG && former_mirror_is_noted(FORMER_MIRROR_DIR, w->dm_uuid)))
+	is_former = (r == -EBADMSG && w->own && !strcmp(w->own, "default")) ||
+		    former_mirror_is_noted(FORMER_MIRROR_DIR, w->dm_uuid);
+	if (r == -EBADMSG && is_former)
 		r = dmdev_info(w->dm_uuid, &info, err);
 	if (r)
 		return r;
@@ -116,8 +116,7 @@ static int down_check(struct work *w, struct cm_errmsg *err)
 	down.is_exclusive = info.exists && info.has_live_table && !down.is_active;
 	down.is_kept = down.is_active && down.has_record && down.record.is_exclusive &&
 		       w->is_all && !w->own;
-	down.is_former_mirror = down.is_exclusive &&
-		(is_given_back || former_mirror_is_noted(FORMER_MIRROR_DIR, w->dm_uuid));
+	down.is_former_mirror = down.is_exclusive && is_former;
 	if (down.is_former_mirror)
 		return wait_closed(w, err);
 	if (down.is_exclusive || down.is_kept) {
