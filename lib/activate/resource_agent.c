@@ -86,7 +86,7 @@ static void device_check(void *ctx, const char *dm_name, const char *dm_uuid)
 			    !strcmp(vg, search->vg);
 }
 
-static void volume_check(void *ctx, const struct pacemaker_volume *volume)
+static void volume_check(void *ctx, const struct cib_volume *volume)
 {
 	struct search *search = ctx;
 

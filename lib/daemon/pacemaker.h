@@ -10,12 +10,13 @@
 
 #include <stdbool.h>
 
+#include "lib/daemon/cib.h"
+
 #ifndef CM_HELPER_DIR
 #define CM_HELPER_DIR		"/usr/local/libexec/cmirror"
 #endif
 #define PACEMAKER_HELPER	CM_HELPER_DIR "/pacemaker"
 #define PACEMAKER_CIB		"/var/lib/pacemaker/cib/cib.xml"
-#define PACEMAKER_NAME_BYTES	128
 
 #define STANDBY_TEXT	"Pacemaker has not started lvmlockd"
 #define STANDBY_ADVICE	"end its standby, or start the cluster there; pcs status must list lvmlockd"
@@ -25,20 +26,6 @@ bool pacemaker_owns_locks(void);
 /* Are they stopped on this node for that reason? */
 bool pacemaker_is_standby(void);
 
-/* A resource of the agent LVM-activate for a shared VG. */
-struct pacemaker_volume {
-	char id[PACEMAKER_NAME_BYTES], vg[PACEMAKER_NAME_BYTES];
-	char lv[PACEMAKER_NAME_BYTES];	/* "" for the whole VG */
-	bool is_exclusive;
-	bool allows_missing_pv;
-};
-
-typedef void pacemaker_volume_fn(void *ctx, const struct pacemaker_volume *volume);
-
-void pacemaker_volume_each(pacemaker_volume_fn *fn, void *ctx);
-
-/* The same for a given CIB, which may be NULL. Pure. */
-bool cib_owns_locks(const char *cib);
-void cib_volume_each(const char *cib, pacemaker_volume_fn *fn, void *ctx);
+void pacemaker_volume_each(cib_volume_fn *fn, void *ctx);
 
 #endif

@@ -11,7 +11,8 @@ link=$root/run/dlm_controld/cmirror-startup-fenced
 
 mkdir "$dir/bin"
 sed -E "s|@CM_RUN_DIR@|/run/cmirror|; s|@sbindir@|$dir/bin|; s|\[ -S |[ -e |
-	s#([ =\"])/(run|var|sys|proc)/#\1$root/\2/#g" \
+	s#([ =\"])/(run|var|sys|proc)/#\1$root/\2/#g
+	s|@helperdir@|$(realpath "${CM_TOP_BUILDDIR:-.}")/tools|" \
 	"$CM_TOP_SRCDIR/scripts/units/pacemaker.in" > "$dir/pacemaker"
 fake() { printf '#!/bin/sh\n%s\n' "$2" > "$dir/bin/$1" && chmod +x "$dir/bin/$1"; }
 note="echo \${0##*/} \"\$@\" >> $root/calls"
@@ -28,17 +29,22 @@ node() {
 	rm -rf "$root"
 	mkdir -p "$root"/{run/{lvm,dlm_controld},proc/7,sys/kernel/dlm} "${cib%/*}"
 	touch "$root/calls"
+	echo '<cib>' > "$cib"
 	echo 7 > "$root/run/dlm_controld/dlm_controld.pid"
 	for word; do
 		case $word in
-		controld | lvmlockd) echo "<primitive class=\"ocf\" type=\"$word\">" >> "$cib" ;;
-		no-*) echo "<nvpair id=\"x\" name=\"${word#no-}\" value=\"false\"/>" >> "$cib" ;;
+		controld | lvmlockd) echo "<primitive class=\"ocf\" type=\"$word\"/>" >> "$cib" ;;
+		no-*)
+			echo "<cluster_property_set><nvpair name='${word#no-}' value='false'/>" \
+				'</cluster_property_set>' >> "$cib"
+			;;
 		online) touch "$root/run/lvm/lvmlockd.socket" ;;
 		by-agent) printf 'A=1\0OCF_RESOURCE_TYPE=controld\0' > "$root/proc/7/environ" ;;
 		lvm_*) mkdir "$root/sys/kernel/dlm/$word" ;;
 		*) touch "$root/$word" ;;
 		esac
 	done
+	echo '</cib>' >> "$cib"
 }
 helper() { sh "$dir/pacemaker" "$@"; }
 # decision WORD...: what may-start says, and leaves.

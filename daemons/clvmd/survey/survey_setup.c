@@ -238,7 +238,7 @@ static void corosync_settings_add(json_t *settings)
 	free(text);
 }
 
-static void strict_resource_add(void *answer, const struct pacemaker_volume *volume)
+static void strict_resource_add(void *answer, const struct cib_volume *volume)
 {
 	if (!volume->allows_missing_pv)
 		doc_append(doc_array(answer, "strict_resources"),
