@@ -316,7 +316,12 @@ static void test_vgs(void)
 	finds("!lvmlockd", "vgchange --lockstart vg\n");
 	EDIT(LVMLOCKD, "kill_vg=0", "thread_stop=1");
 	EDIT(PROCESSES, "process=", "process=pacemakerd\n\nprocess=");
+	EDIT(MACHINE, "has_stock=0\n", "has_stock=0\n\npacemaker_vg=a\n\npacemaker_vg=vg\n");
 	finds("-boot", "Pacemaker runs");
+	EDIT(LVMLOCKD, "kill_vg=0", "thread_stop=1");
+	EDIT(PROCESSES, "process=", "process=pacemakerd\n\nprocess=");
+	EDIT(MACHINE, "has_stock=0\n", "has_stock=0\n\npacemaker_vg=a\n");
+	finds("!lvmlockd -boot", "vgchange --lockstart vg\n");
 	EDIT(LVMLOCKD, "kill_vg=0", "kill_vg=1");
 	finds("!lvmlockd", "lvmlockctl --drop vg");
 	EDIT(LVMLOCKD, "create_done=1", "create_done=0");

@@ -114,6 +114,11 @@ static const char *machine_id_word(void)
 	return !statfs("/etc/machine-id", &fs) && fs.f_type == TMPFS_MAGIC ? "volatile" : "good";
 }
 
+static void resource_print(void *out, const struct cib_volume *volume)
+{
+	fprintf(out, "\npacemaker_vg=%s\n", volume->vg);
+}
+
 int look_machine(FILE *out)
 {
 	struct utsname uts;
@@ -137,6 +142,7 @@ int look_machine(FILE *out)
 	fprintf(out, "module=%s\n",
 		look_text(text, sizeof(text), "/sys/module/dm_log_cmirror/version"));
 	fprintf(out, "has_stock=%d\n", !access("/sys/module/dm_log_userspace", F_OK));
+	pacemaker_volume_each(resource_print, out);
 	return 0;
 }
 

@@ -71,7 +71,8 @@ static void lockspace_judge(struct judge *j, const char *vg)
 		judge_raise(j, FINDING_LOCKS_LOST,
 			    "the locks of VG %s belong to an lvmlockd that has ended\nstop what "
 			    "uses its LVs here, and reboot this node", vg);
-	else if (is_stopped && !has_failed && judge_process(j, "pacemakerd"))
+	else if (is_stopped && !has_failed && judge_process(j, "pacemakerd") &&
+		 fact_find(j->facts, SOURCE_MACHINE, "pacemaker_vg", vg))
 		return;		/* LVM-activate starts it where it runs an LV */
 	else if (is_stopped || has_failed)
 		judge_raise(j, FINDING_VG_UNLOCKED,
