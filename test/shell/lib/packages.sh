@@ -57,8 +57,13 @@ in_order() {
 }
 
 # went_down_well N: no unit has failed or had to be waited for, and no daemon has found fault.
+# systemd also tries to unmount what Pacemaker has mounted, before Pacemaker stops its users.
 went_down_well() {
+	local unit
+	unit=$(journal "$1" | sed -n 's,.* Filesystem(.*: unmounted /\(.*\) successfully$,\1,p' |
+		tail -n 1 | tr / -)
 	! journal "$1" | sed -n '/Stopped target multi-user.target/,$p' |
+		grep -vF "systemd[1]: $unit.mount: Failed" |
 		grep -E 'Failed with result|timed out| err: ' ||
 		die "node $1 did not go down well"
 }
