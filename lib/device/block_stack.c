@@ -91,9 +91,9 @@ bool block_stack_has_system(const char *dir)
 	return any_above(dir, is_system, NULL);
 }
 
-bool block_stack_has_lv(dev_t dev)
+static bool any_holder(dev_t dev, device_test *test)
 {
-	char pattern[64], prefix[sizeof("LVM-")];
+	char pattern[64];
 	bool is_found = false;
 	glob_t above;
 
@@ -102,10 +102,35 @@ bool block_stack_has_lv(dev_t dev)
 	if (glob(pattern, GLOB_NOSORT, NULL, &above))
 		return false;
 	for (char **dir = above.gl_pathv; *dir && !is_found; dir++)
-		is_found = cm_sysfs_line(prefix, sizeof(prefix), "%s/dm/uuid", *dir) &&
-			   !strcmp(prefix, "LVM-");
+		is_found = test(*dir, NULL);
 	globfree(&above);
 	return is_found;
+}
+
+static bool is_lv(const char *dir, const void *ctx)
+{
+	char prefix[sizeof("LVM-")];
+
+	(void)ctx;
+	return cm_sysfs_line(prefix, sizeof(prefix), "%s/dm/uuid", dir) && !strcmp(prefix, "LVM-");
+}
+
+bool block_stack_has_lv(dev_t dev)
+{
+	return any_holder(dev, is_lv);
+}
+
+static bool is_not_mapped(const char *dir, const void *ctx)
+{
+	(void)ctx;
+	return strncmp(basename(dir), "dm-", 3) != 0;
+}
+
+/* A trial with O_EXCL would fail a table that is loaded at that moment. */
+bool block_stack_is_claimed(dev_t dev)
+{
+	return any_holder(dev, is_not_mapped) || is_listed("/proc/self/mounts", NULL, dev) ||
+	       is_listed("/proc/swaps", NULL, dev);
 }
 
 /* The walk names its first device by number, so that one never matches. */

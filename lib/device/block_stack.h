@@ -16,6 +16,8 @@ bool block_stack_is_scanned(const char *dir, const struct device_filter *filter)
 bool block_stack_has_system(const char *dir);
 /* Is an LV or sub-LV mapped directly onto @dev? */
 bool block_stack_has_lv(dev_t dev);
+/* Does MD, a file system or the like have @dev to itself? Then no table can use it. */
+bool block_stack_is_claimed(dev_t dev);
 /*
  * Is there a writable map above @dev that claims to have no write cache? It ignores those whose
  * UUID begins with @except, which may be NULL.

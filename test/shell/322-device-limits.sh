@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A change is refused before its commit if a device on any node is too short, is read-only or has
-# larger sectors. Changes that do not use that device go ahead, and a repair avoids it.
+# A change is refused before its commit if a device on any node is too short, is read-only or in
+# use, or has larger sectors. Changes that do not use that device go ahead, and a repair avoids it.
 # long
 # subjects: commands metadata
 # rig: pair --disks 5 --script-time 1500
@@ -51,6 +51,10 @@ on 1 'lvchange -an vg/linear && lvremove vg/linear'
 on 2 blockdev --setro /dev/ubdb
 refused 'n2: /dev/ubdb is read-only' lvconvert -y -m+1 vg/m /dev/ubdb
 on 2 blockdev --setrw /dev/ubdb
+on 2 'modprobe md-mod && echo md9 > /sys/module/md_mod/parameters/new_array &&
+	cd /sys/block/md9/md && echo none > metadata_version && cat /sys/block/ubdb/dev > new_dev'
+refused 'n2: /dev/ubdb is in use there' lvconvert -y -m+1 vg/m /dev/ubdb
+on 2 'echo clear > /sys/block/md9/md/array_state'
 
 echo "the sector size of the log does not matter"
 on 1 lvconvert -y --mirrorlog disk vg/m $large

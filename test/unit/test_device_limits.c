@@ -16,7 +16,7 @@ static void limits(void)
 	static const char *const entries[] = {
 		"pvs - 7 -", "size A 100 /dev/a", "sector B 4096 /dev/b", "malformed",
 		"read-only C 0 /dev/c", "missing D 0 -", "future E 0 /dev/e", "cache F 0 /dev/f",
-		"cache G 1 /dev/g",
+		"cache G 1 /dev/g", "busy H 0 /dev/h",
 	};
 	static const struct {
 		struct device_use use;
@@ -27,6 +27,7 @@ static void limits(void)
 		{ { "B", "/dev/x", 1, false, false }, "node 2: /dev/b has 4096-byte" },
 		{ { "B", "/dev/x", 1, true, false }, NULL },
 		{ { "C", "/dev/x", 1, true, false }, "node 2: /dev/c is read-only" },
+		{ { "H", "/dev/x", 1, true, false }, "node 2: /dev/h is in use there" },
 		{ { "D", "/dev/x", 1, false, false }, "node 2 does not see the disk /dev/x" },
 		{ { "E", "/dev/x", 1, false, false }, NULL },
 		{ { "F", "/dev/x", 1, false, false }, "node 2: /dev/f has a write cache" },

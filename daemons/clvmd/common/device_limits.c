@@ -66,6 +66,10 @@ static bool entry_refuses(const struct entry *e, const struct device_use *use,
 	else if (!strcmp(e->kind, "read-only"))
 		cm_err_set(err, "%s: %s is read-only there. Make it writable on that node, or name "
 			   "other PVs", e->node, e->path);
+	else if (!strcmp(e->kind, "busy"))
+		cm_err_set(err, "%s: %s is in use there, for example by an MD array or a mount. "
+			   "Release it on that node (lsblk shows its user), or name other PVs",
+			   e->node, e->path);
 	else if (!strcmp(e->kind, "missing"))
 		cm_err_set(err, "%s does not see the disk %s. Make it visible on that node, or "
 			   "name other PVs. A devices file there must list it (lvm lvmdevices "

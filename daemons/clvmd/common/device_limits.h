@@ -9,6 +9,7 @@
  *	sector		its logical block size, VALUE bytes, is larger than the LV's
  *	cache		it has a write cache, which the LV cannot flush until its merge has ended
  *	read-only	the device is read-only
+ *	busy		something other than device-mapper holds it exclusively
  *	missing		the node does not see the PV
  *	memory		if csnapd may get a larger store: VALUE is the bytes available
  *	pvs		always sent: VALUE is vgtext_pvs_hash() of the PVs that the node examined

@@ -102,6 +102,8 @@ void work_limits_report(const struct work *w, struct mir_dev lv)
 			entry_say("cache", pv, has_holder);
 		if (attr_read(st.st_rdev, "ro"))
 			entry_say("read-only", pv, 0);
+		if (block_stack_is_claimed(st.st_rdev))
+			entry_say("busy", pv, 0);
 	}
 }
 
