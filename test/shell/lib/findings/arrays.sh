@@ -38,14 +38,17 @@ finding_array_offline() {
 	ended
 }
 
-# The label is too slow for the view, but not so slow that clvmd calls the PV hung.
+# A read of the label has not ended, and clvmd does not call the PV hung. No delay keeps that up,
+# because a busy node or PV gets more time. So this holds the lock that such a read would hold.
 finding_array_unknown() {
-	on 2 "echo '0 8 delay /dev/ubdb ${array_offset:?} 1400
-		8 $((${array_sectors:?} - 8)) linear /dev/ubdb $((array_offset + 8))' |
-		dmsetup load b && dmsetup resume b"
+	local uuid
+	uuid=$(on 2 pvs --noheadings -o pv_uuid /dev/mapper/b | tr -d ' ')
+	bg 2 label "exec 9< /run/cmirror/inventory/$uuid.check && flock 9 &&
+		echo \$\$ > /run/reader && exec sleep 1000"
 	raised 'n2: a PV has not answered'
 	consult 2 pvs /dev/mapper/b 's/ hangs//'
-	array_restore b 2
+	on 2 'kill $(cat /run/reader)'
+	fails bg_wait label
 	ended
 }
 
