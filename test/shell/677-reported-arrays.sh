@@ -54,11 +54,10 @@ echo "== bad placement is made with a warning, and corrected online"
 warns lvextend -L 12M vg/data $pv/a $pv/a2
 warns lvcreate -y -m1 -L 4M -n both vg $pv/a $pv/a2
 on 1 lvcreate -y -m1 --mirrorlog disk -L 4M -n single vg $pv/a $pv/b
-on 1 lvcreate -y -m1 --alloc anywhere -L 4M -n kept vg $pv/b
 word_fill data one 12
 word_fill both two 4
 view_wait 1 '[.problems[].kind] | unique' 'legs-share-array legs-share-pv log-at-risk'
-on 1 cmirrorctl accept-risk vg/kept
+on 1 "lvcreate -y -m1 --alloc anywhere -L 4M -n kept vg $pv/b && cmirrorctl accept-risk vg/kept"
 on 1 cmirrorctl policy vg --apply
 arrays_are kept 'b b'
 view_wait 1 verdict ok

@@ -1,12 +1,70 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* ctl_accept_risk.c - accept-risk: records the present risks as tags, so that new ones warn. */
 #include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
+#include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/vg_policy.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_command.h"
+#include "tools/ctl/ctl_inventory.h"
 #include "tools/doctor/doctor_judge.h"
+
+#define VIEW_LAG_MS	30000U
+#define VIEW_POLL_MS	300
+
+/* 0 if the metadata cannot be read. */
+static uint64_t seqno_read(const char *vg)
+{
+	struct dm_config_tree *tree;
+	struct cm_errmsg ignored;
+	uint64_t seqno;
+	char *text, path[300];
+
+	if (inventory_text_read(vg, &text, &ignored))
+		return 0;
+	tree = metadata_parse_head(text);
+	free(text);
+	if (!tree)
+		return 0;
+	(void)snprintf(path, sizeof(path), "%s/seqno", vg);
+	seqno = (uint64_t)dm_config_tree_find_int64(tree, path, 0);
+	dm_config_destroy(tree);
+	return seqno;
+}
+
+static bool view_is_behind(const json_t *view, const char *vg, uint64_t seqno)
+{
+	DOC_EACH(entry, doc_get(view, "vgs"))
+		if (doc_is(entry, "name", vg))
+			return doc_number(entry, "seqno") < seqno;
+	return false;
+}
+
+/* The view follows the metadata within seconds, and the command before may have made the risk. */
+static int view_catch_up(json_t **view, const char *name, struct cm_errmsg *err)
+{
+	struct name_lv vg = name_as_lv(name);
+	char *slash = strchr(vg.text, '/');
+	uint64_t seqno, end_ms;
+	int r = 0;
+
+	if (!slash || finding_of(name))
+		return 0;
+	*slash = '\0';
+	seqno = seqno_read(vg.text);
+	end_ms = cm_clock_ms() + VIEW_LAG_MS;
+	while (!r && view_is_behind(*view, vg.text, seqno) && cm_clock_ms() < end_ms) {
+		(void)poll(NULL, 0, VIEW_POLL_MS);
+		json_decref(*view);
+		*view = NULL;
+		r = cluster_view_get(view, err);
+	}
+	return r;
+}
 
 /* A mirrored snapshot is in both lists, and has its risks as a snapshot. */
 static const json_t *lv_find(const json_t *view, const char *name)
@@ -123,6 +181,8 @@ int verb_accept_risk(const struct call *call, struct cm_errmsg *err)
 	json_auto_t *view = NULL, *kinds = json_object();
 	int r = cluster_view_get(&view, err);
 
+	for (char **name = call->names; !r && *name; name++)
+		r = view_catch_up(&view, *name, err);
 	for (char **name = call->names; !r && *name; name++) {
 		const char *why = refusal(view, *name, call->removes, kinds);
 
