@@ -78,7 +78,9 @@ finding_leg_diverged() {
 	array_restore b
 	raised 'leg . .*has diverged' 1
 	follow 1 'cmirrorctl leg'
-	ended
+	ended 'warning array-offline'
+	on 1 cmirrorctl leg online @east
+	view_wait 1 verdict ok
 }
 
 finding_leg_slow() {
