@@ -151,13 +151,14 @@ check_refusal 2 'clvmd (does not run|is not running)' pvmove -n m_mimage_0 /dev/
 check_refusal 2 "$refusal" vgreduce --removemissing --force --devices /dev/ubda,/dev/ubdc vg
 on 2 clvmd
 
-echo "a mirror that is active exclusively is protected too, and moves on its node; an inactive one may be changed"
+echo "a mirror that is active exclusively is protected too, and moves on its node"
 on 1 lvchange -aey vg/m
 check_refusal 2 "$refusal" pvremove -ff -y /dev/ubda
 on 2 pvmove -i1 -n m_mimage_0 /dev/ubda /dev/ubdd
 get_lv 1 vg/m_mimage_0 devices | has /dev/ubdd
 on 2 'pvmove -i1 -n m_mimage_0 /dev/ubdd /dev/ubda && test ! -e /dev/vg/m'
 check_text 1 before
+echo "an inactive one may be changed"
 on 1 lvchange -an vg/m
 on 2 pvchange -u /dev/ubda
 bg 2 prompt '{ until [ -e /tmp/answer ]; do sleep 0.2; done; echo n; } | pvremove -ff /dev/ubda'

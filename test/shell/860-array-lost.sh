@@ -6,6 +6,8 @@
 # rig: pair-arrays --module 1
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
+# The legs must begin equal, and an earlier script may have used the disks.
+for array in a b; do fallocate -p -l "$RIG_SIZE" "$RIG_DIR/mem/disk-$array"; done
 outage_mirror 48M --nosync
 array_outage a
 arrays_remove
