@@ -70,6 +70,15 @@ static bool is_on_absent_pv(const struct replacement *job, const struct mir_sub 
 	return false;
 }
 
+static uint64_t sect_on(const struct mir_sub *sub, const struct inventory_pv *pv)
+{
+	uint64_t sect = 0;
+
+	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
+		sect += strcmp(seg->area->pv_uuid, pv->id.pv_uuid) ? 0 : seg->len_sect;
+	return sect;
+}
+
 /* The only leg that has lost a PV, if its successor fits only with the extents that remain. */
 static const struct mir_sub *leg_to_reuse(const struct replacement *job, const struct mir *mir)
 {
@@ -88,9 +97,9 @@ static const struct mir_sub *leg_to_reuse(const struct replacement *job, const s
 			new_sect += pv->free_sect;
 		if (pv->is_old || !mir_sub_uses_pv(leg, pv->id.pv_uuid))
 			continue;
-		own_sect += pv->free_sect;
-		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
-			own_sect += strcmp(seg->area->pv_uuid, pv->id.pv_uuid) ? 0 : seg->len_sect;
+		own_sect += pv->free_sect + sect_on(leg, pv);
+		for (uint32_t i = mir->leg_count; mir->log_count > 1 && i < mir_sub_count(mir); i++)
+			own_sect += sect_on(mir_sub_at(mir, i), pv);
 	}
 	return new_sect < mir->len_sect && new_sect + own_sect >= needed_sect ? leg : NULL;
 }
@@ -135,8 +144,12 @@ static bool leg_reuse(const struct replacement *job, const struct inventory_mirr
 static bool leg_replace(const struct replacement *job, const struct inventory_mirror *mirror)
 {
 	struct words command = { 4, { "lvconvert", "--yes", "--background", mirror->name } };
-	const struct mir_sub *reused = leg_to_reuse(job, mirror->mir);
+	struct replacement now = *job;	/* the mirrors before this one have taken extents */
+	const struct mir_sub *reused;
 
+	now.inventory = (struct inventory){ 0 };
+	reused = leg_to_reuse(replacement_read(&now) ? job : &now, mirror->mir);
+	inventory_free(&now.inventory);
 	/* The array has died during its replacement. */
 	if (mirror->mir->move &&
 	    !command_run(&(struct words){ 4, { "pvmove", "--abort", "--name", mirror->name } }))
