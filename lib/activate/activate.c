@@ -396,6 +396,27 @@ int act_store_up(const struct mir_sub *store, uint32_t *cookie, struct cm_errmsg
 	return r;
 }
 
+int act_plain_renew(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err)
+{
+	struct data_device device = data_device_of(mir->dm_uuid);
+	char type[32], params[DMDEV_PARAMS_BYTES];
+	struct dmdev_info info;
+	uint64_t len_sect;
+	struct tables t;
+	int r = tables_build(NULL, &mir->self, &t, err) ?: dmdev_info(device.uuid, &info, err) ?:
+		dmdev_table(device.uuid, type, params, &len_sect, err);
+
+	if (!r && (!strcmp(type, "mirror") || len_sect != mir->len_sect)) {
+		cm_err_set(err, "the metadata of %s/%s does not match its table", mir->vg_name,
+			   mir->lv_name);
+		r = -ESTALE;
+	}
+	if (!r)
+		r = dmdev_renew(device.uuid, t.target, t.count, info.is_read_only, cookie, err);
+	tables_free(&t);
+	return r;
+}
+
 int act_extents_up(const struct mir_sub *sub, struct dmdev_create create, struct mir_dev *dev,
 		   struct cm_errmsg *err)
 {

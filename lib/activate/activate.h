@@ -75,6 +75,9 @@ int act_extents_up(const struct mir_sub *sub, struct dmdev_create create, struct
 int act_store_up(const struct mir_sub *store, uint32_t *cookie,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Points the running data device of a plain LV at the present devices of its PVs. */
+int act_plain_renew(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* Does each PV of @sub have its label, at the path that the metadata text gives? */
 bool act_sub_is_visible(const struct mir_sub *sub);
 /* Does the live table of @dev begin on the same extents as @sub? False when that is not known. */

@@ -217,6 +217,22 @@ bool extent_map_has_copy(struct mir_dev dev)
 	return has_copy;
 }
 
+static void device_check(void *has_vanished, dev_t device)
+{
+	char path[48];
+
+	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u", major(device), minor(device));
+	*(bool *)has_vanished |= access(path, F_OK) != 0;
+}
+
+bool extent_map_has_vanished(struct mir_dev dev)
+{
+	bool has_vanished = false;
+
+	extent_map_each_device(dev, device_check, &has_vanished);
+	return has_vanished;
+}
+
 /* ---- comparison ---- */
 
 struct comparison {

@@ -41,6 +41,8 @@ struct extent_place extent_map_locate(struct mir_dev dev, uint64_t sect);
 bool extent_map_is_readable(struct mir_dev dev);
 /* Is one of them a copy of its PV (pv_binding.h)? */
 bool extent_map_has_copy(struct mir_dev dev);
+/* Has the kernel removed one of them? Only a new table can end that. This reads no disk. */
+bool extent_map_has_vanished(struct mir_dev dev);
 /* Labels are cached until this is called. */
 void extent_map_forget_labels(void);
 

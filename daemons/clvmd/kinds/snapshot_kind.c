@@ -210,7 +210,7 @@ static int lock(const struct record *record, struct cm_errmsg *err)
 static const struct layer_ops layer_ops = {
 	.check = check, .lock = lock, .start = start, .check_closed = check_closed,
 	.stop = stop, .take_over = take_over, .share = share, .update_limits = stack_limits_update,
-	.store_changed = stack_store_changed,
+	.store_changed = stack_store_changed, .relocate = stack_relocate,
 };
 
 static int lv_open(struct work *w, struct cm_errmsg *err)

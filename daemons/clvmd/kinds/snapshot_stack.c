@@ -14,7 +14,10 @@
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_limits.h"
 #include "daemons/clvmd/kinds/snapshot_store.h"
+#include "lib/activate/activate.h"
+#include "lib/activate/data_device.h"
 #include "lib/activate/local_store.h"
+#include "lib/mirror/extent_map.h"
 
 #define DIRECTORY	CLVMD_ORIGIN_SUFFIX
 #define FLAG_LOCAL	"local"
@@ -348,5 +351,43 @@ int stack_store_changed(const struct mir *store, uint32_t *cookie, struct cm_err
 	r = (is_local ? &local_driver : &cluster_driver)->store_resize(store, cookie, err);
 	if (fd >= 0)
 		(void)close(fd);
+	return r;
+}
+
+/* ---- PVs that return as other devices ---- */
+
+static bool has_vanished_device(const char *dm_uuid)
+{
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+
+	return !dmdev_info(data_device_of(dm_uuid).uuid, &info, &ignored) && info.has_live_table &&
+	       extent_map_has_vanished(info.dev);
+}
+
+bool stack_has_vanished_device(const char *origin)
+{
+	bool has_vanished = has_vanished_device(origin);
+	struct snapshot_list list;
+
+	stack_list(origin, &list);
+	for (uint32_t i = 0; !has_vanished && i < list.count; i++)
+		has_vanished = has_vanished_device(list.dm_uuid[i]);
+	return has_vanished;
+}
+
+int stack_relocate(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	if (mir->is_plain && mir_sub_is_complete(&mir->self))
+		r = act_plain_renew(mir, cookie, err);
+	for (uint32_t i = 0; !r && i < mir->snapshot_count; i++) {
+		const struct mir_snapshot *snapshot = &mir->snapshot[i];
+
+		if (!snapshot->mirror && stack_has(mir->dm_uuid, snapshot->dm_uuid) &&
+		    has_vanished_device(snapshot->dm_uuid))
+			r = store_up(snapshot, NULL, cookie, err);
+	}
 	return r;
 }

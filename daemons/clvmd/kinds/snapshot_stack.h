@@ -50,6 +50,11 @@ int stack_snapshots_start(const struct mir *mir, uint32_t *cookie,
 int stack_store_changed(const struct mir *store, uint32_t *cookie,
 			struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Does its data layer or a store use a device that no longer exists? Needs no lock. */
+bool stack_has_vanished_device(const char *origin);
+/* Points those that are no mirrors at the present devices of their PVs, if these are visible. */
+int stack_relocate(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* Until alarm(0), a signal interrupts a suspend whose I/O does not complete. */
 void stack_drain_alarm(void);
 /* Gives up if I/O does not complete. */

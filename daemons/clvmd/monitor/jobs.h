@@ -80,6 +80,8 @@ int healing_activate(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK
 
 /* jobs_legs.c: reloads the sub-LVs of lost legs with the paths in LVM's @text. 0 or -EAGAIN. */
 int legs_relocate(struct job_run *run, const char *text);
+/* jobs_snapshots.c: likewise the unmirrored origins and stores whose devices have vanished. */
+int origins_relocate(struct job_run *run);
 
 /*
  * verify.c: raises or clears the alarm for an active mirror that differs from its metadata @mir, or

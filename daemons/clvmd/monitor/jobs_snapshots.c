@@ -205,6 +205,38 @@ int job_find_store(struct job_run *run)
 	return 0;
 }
 
+static int origin_relocate(struct job_run *run, const struct record *record)
+{
+	struct mir *origin = NULL;
+	struct cm_errmsg err;
+	int r, fd = record_lock(record->dm_uuid, 0);
+
+	if (fd < 0)
+		return -EAGAIN;
+	r = record_is_changing(record) ? -EAGAIN : 0;
+	if (!r &&
+	    (origin_read(record, &origin, &err) || stack_relocate(origin, &run->cookie, &err))) {
+		run->note = err;
+		r = -EAGAIN;
+	}
+	mir_free(origin);
+	(void)close(fd);
+	return r;
+}
+
+/* A read that fails in the kernel tells csnapd nothing, so an idle snapshot would never heal. */
+int origins_relocate(struct job_run *run)
+{
+	const struct model_lv *lv;
+	int result = 0;
+
+	dm_list_iterate_items(lv, &run->model->lvs)
+		if (lv->vg == run->vg && lv->is_origin && lv_is_active(lv) &&
+		    stack_has_vanished_device(lv->dm_uuid))
+			result = origin_relocate(run, &lv->record) ?: result;
+	return result;
+}
+
 static bool has_waited(const struct lv_store *store)
 {
 	struct cm_errmsg ignored;

@@ -104,7 +104,8 @@ int job_search(struct job_run *run)
 		metadata_fork_clear(view.vg);
 	if (devices.is_unasked && run->vg->lockspace)
 		return -EAGAIN;
-	return legs_relocate(run, view.lvm_text);
+	r = legs_relocate(run, view.lvm_text);
+	return origins_relocate(run) ?: r;
 }
 
 /* ---- the metadata, straight from the PVs ---- */

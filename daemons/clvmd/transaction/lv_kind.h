@@ -74,6 +74,8 @@ struct layer_ops {
 	int (*update_limits)(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err);
 	/* After a change of @store, which may have grown or moved. */
 	int (*store_changed)(const struct mir *store, uint32_t *cookie, struct cm_errmsg *err);
+	/* For a refresh: its PVs may be other devices now. */
+	int (*relocate)(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err);
 	/* -EBUSY if one of its devices is in use. */
 	int (*check_closed)(const char *dm_uuid, struct cm_errmsg *err);
 	/* Removes whatever exists above the data device, without reading the metadata. */

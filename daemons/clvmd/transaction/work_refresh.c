@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/transaction/hung_leg.h"
+#include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
@@ -19,6 +20,7 @@
 #include "lib/activate/refresh.h"
 #include "lib/device/dmdev.h"
 #include "lib/device/queue_limits.h"
+#include "lib/mirror/extent_map.h"
 
 #define LAYOUT_WAIT_MS 30000u
 #define UDEV_WAIT_S 2u
@@ -29,6 +31,7 @@ static struct {
 	struct data_device device;
 	uint32_t cookie;		/* of udev */
 	struct mir_live live;
+	const struct layer_ops *layer;	/* above a plain origin */
 } refresh;
 
 /* The stock client takes a refused resume for a success, and runs on with errors for answers. */
@@ -83,6 +86,17 @@ static void part_failed(void *ctx, struct mir_dev dev, const char *dm_name, int 
 			   "is back", dm_name, dev.major, dev.minor, cm_strerror(r));
 }
 
+/* The monitor needs our lock file to give them new devices. None is read, because one may hang. */
+static int check_log_copies(const struct mir_live *live, struct cm_errmsg *err)
+{
+	for_each_leg(nr, live->legs.set.logs)
+		if (!extent_map_has_vanished(mir_live_log_of(live, nr)))
+			return 0;
+	cm_err_set(err, "the disks of all its logs are gone; nothing is changed, refresh when one "
+		   "is back");
+	return WORK_E_LOST;
+}
+
 /* Reads may block for as long as the device likes: nothing is suspended yet. */
 static int check_parts(const struct mir_live *live, struct cm_errmsg *err)
 {
@@ -92,7 +106,7 @@ static int check_parts(const struct mir_live *live, struct cm_errmsg *err)
 	/* Log format 2 needs only one log copy, and its reload checks the legs. */
 	if (live->legs.set.count) {
 		if (live->log_count > 1)
-			return 0;
+			return check_log_copies(live, err);
 		needed.leg_count = 0;
 	}
 	err->text[0] = '\0';
@@ -136,6 +150,18 @@ static int format_catch_up(const struct work *w, struct cm_errmsg *err)
 	return -EAGAIN;
 }
 
+/* As LVM does for an LV without snapshots. The monitor looks after the legs of mirrors. */
+static int layer_prepare(struct work *w, struct cm_errmsg *err)
+{
+	struct record record;
+
+	if (record_read(w->dm_uuid, &record) || record.phase != RECORD_ACTIVE ||
+	    record_is_changing(&record))
+		return 0;
+	refresh.layer = lv_kind_running(w->dm_uuid)->layer;
+	return work_read_any(w, false, err);
+}
+
 static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 {
 	struct cmq_status s;
@@ -158,6 +184,8 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 		return -EBUSY;
 	}
 	refresh.is_active = info.exists && refresh.live.is_ours;
+	if (!refresh.is_active && data_device_is_layer(&refresh.device))
+		return layer_prepare(w, err);
 	if (!refresh.is_active) {
 		(void)snprintf(w->note, sizeof(w->note), "not active there");
 		return 0;
@@ -187,11 +215,13 @@ static int refresh_go(struct work *w, struct cm_errmsg *err)
 	struct cm_errmsg ignored;
 	int r;
 
-	if (!refresh.is_active)
+	if (!refresh.is_active && !refresh.layer)
 		return 0;
 	r = work_protect(err);
 	if (r)
 		return r;
+	if (refresh.layer)
+		return refresh.layer->relocate(w->mir, &refresh.cookie, err);
 	if (refresh.live.legs.set.count)
 		return reload_run(&(struct reload){ w->dm_uuid, LAYOUT_WAIT_MS, look_again,
 						    &refresh.cookie }, err);
