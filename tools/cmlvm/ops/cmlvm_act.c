@@ -13,6 +13,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
 #include "tools/cmlvm/ops/cmlvm_activity.h"
+#include "tools/cmlvm/ops/cmlvm_agent.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
@@ -175,7 +176,7 @@ static int deactivate(const struct vg_lv *lv, enum clvmd_scope scope, const stru
 	}
 	if (vg_lv_mode_here(lv) == VG_LV_STOCK)
 		return act_stock("lvchange", "-an", lv, opts);
-	if (activity_is_off(lv, scope))
+	if ((agent_stop_is_idle() && !lv->is_active_here) || activity_is_off(lv, scope))
 		return STOCK_OK;
 	return exit_code(clvmd_deactivate(lv->vg, lv->lv, scope));
 }

@@ -12,6 +12,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
+#include "tools/cmlvm/ops/cmlvm_agent.h"
 #include "tools/cmlvm/ops/cmlvm_users.h"
 
 /* An activation may wait for a joiner's transfer or for fencing on each node in turn. */
@@ -118,8 +119,13 @@ static int request_begin(char *request, const char *verb, const char *vg, const 
 
 static int request_send(const char *request, struct reply *reply, struct cm_errmsg *err)
 {
-	int rc = ctl_client_call(CLVMD_SOCKET, request, CALL_TIMEOUT_S, reply_line, reply, err);
+	int rc;
 
+	do {
+		args_free(&reply->line);
+		*reply = (struct reply){ 0 };
+		rc = ctl_client_call(CLVMD_SOCKET, request, CALL_TIMEOUT_S, reply_line, reply, err);
+	} while (agent_may_repeat(rc));
 	node_report(reply);
 	return rc;
 }
@@ -151,8 +157,6 @@ static int request_run(const char *verb, const char *vg, const char *lv, const c
 		wait = users_await_temporary(awaited, UINT32_MAX);
 		if (wait > USERS_LEFT || (wait == USERS_NONE && before == USERS_NONE))
 			break;
-		args_free(&reply.line);
-		reply = (struct reply){ 0 };
 		rc = request_send(request, &reply, &err);
 	}
 	if (rc)
@@ -242,10 +246,13 @@ static void find_line(void *ctx, const char *key, const char *value)
 static bool status_holds(struct find find)
 {
 	struct cm_errmsg err = { "" };
+	int rc;
 
-	if (ctl_client_call(CLVMD_SOCKET, "status", PING_TIMEOUT_S, find_line, &find, &err))
-		return false;
-	return find.is_found;
+	do
+		rc = ctl_client_call(CLVMD_SOCKET, "status", PING_TIMEOUT_S, find_line, &find,
+				     &err);
+	while (agent_may_repeat(rc));
+	return !rc && find.is_found;
 }
 
 bool clvmd_is_active(const char *vg, const char *lv)

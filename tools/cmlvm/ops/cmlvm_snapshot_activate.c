@@ -11,6 +11,7 @@
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_agent.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -86,6 +87,7 @@ int snapshot_activation_change(const struct vg_lv *lv, enum opt_activation activ
 	struct origin origin;
 	int code;
 
+	agent_clvmd_await();
 	if (!vg_lv_is_origin_or_snapshot(lv))
 		return act_change(lv, activation, opts);
 	if (lv->is_snapshot &&
