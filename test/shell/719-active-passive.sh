@@ -46,6 +46,17 @@ agent 1 stop
 agent 2 start
 for lv in linear data shared auto ruled; do is_active_on $lv 2; done
 check_stopped 1
+
+echo '== the passive node loses an array'
+is_warned() {
+	on 2 'cmirrorctl health --cluster || :' |
+		has 'WARNING: n1: VG vg lacks the PV that n2 sees as /dev/mapper/b\.'
+}
+fails is_warned
+array_fail b 1
+wait_for 60 'the warning' is_warned
+array_restore b 1
+wait_for 60 'its end' fails is_warned
 agent 2 stop
 
 echo '== a node is in standby'

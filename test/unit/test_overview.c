@@ -347,6 +347,25 @@ static void test_missing_vgs(void)
 	verdict("ok", "it was removed while a node was down");
 }
 
+static void test_unseen_pvs(void)
+{
+	cluster(0);
+	set(0, "vgs.V.pvs.B", "{'device':'/dev/b'}");
+	set(1, "", "{'vgs':{}, 'shared_vgs':{'V':{'name':'vg', 'unseen':{'B':'B'}}}}");
+	verdict("warning vg-missing", "a node that has stopped the VG lacks a PV");
+	shows("summary", "'n2: VG vg lacks the PV that n1 sees as /dev/b'");
+	OK(strstr(doc_text(at(view, "problems.0"), "advice"), "--adddev"), "with advice");
+	set(0, "vgs.V.pvs.B", "{'reach':'unreachable'}");
+	set(2, "vgs.V.pvs.B", "{'reach':'unreachable'}");
+	verdict("critical array-down", "a PV that no node sees is one problem");
+	set(0, "vgs.V.pvs.B", "{'reach':'ok'}");
+	set(2, "vgs.V", "{'seqno':6, 'pvs':{'A':{'reach':'ok'}}}");
+	verdict("ok", "the PV has just been removed");
+	set(1, "shared_vgs.V", "{'unseen':null}");
+	set(2, "vgs.V.pvs", "{'B':{'reach':'ok'}}");
+	verdict("ok", "or added, which the node has not read yet");
+}
+
 static void test_groups(void)
 {
 	cluster(0);
@@ -656,6 +675,7 @@ int main(void)
 	test_volumes();
 	test_hidden();
 	test_missing_vgs();
+	test_unseen_pvs();
 	test_groups();
 	test_sharing();
 	test_events();

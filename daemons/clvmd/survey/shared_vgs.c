@@ -338,6 +338,8 @@ void survey_shared_vgs(json_t *doc, const json_t *probes)
 		json_t *vg = doc_child(doc_child(doc, "shared_vgs"), DOC_KEY(from));
 
 		doc_copy(vg, from, "name", "missing", NULL);
+		if (doc_get(from, "unseen"))
+			doc_copy(vg, from, "unseen", NULL);
 		doc_set_number(vg, "age_ms", is_visible(from) ? read_age_ms : age_ms_of(from));
 	}
 }

@@ -26,7 +26,7 @@ json_t *shared_vgs_listed(void);
 /*
  * shared_vgs_scan.c: fills in the object @scan with what LVM finds now. 0 or an error with @err.
  *
- *	shared		VG UUID -> { name, pvs }, unless it is exported
+ *	shared		VG UUID -> { name, pvs, and any of them that are unseen }, unless exported
  *	vgs		the set of the UUIDs of all VGs
  *	pvs		the set of the UUIDs of the PVs that are in those VGs or unused
  */

@@ -8,7 +8,7 @@
 
 #define PVS_TIMEOUT_S	120
 
-enum { PV_UUID, PV_IN_USE, VG_UUID, VG_NAME, VG_LOCK_TYPE, VG_EXPORTED, FIELD_COUNT };
+enum { PV_UUID, PV_IN_USE, VG_UUID, VG_NAME, VG_LOCK_TYPE, VG_EXPORTED, PV_NAME, FIELD_COUNT };
 
 static void line_take(json_t *scan, char *line)
 {
@@ -30,6 +30,9 @@ static void line_take(json_t *scan, char *line)
 	vg = doc_child(doc_child(scan, "shared"), field[VG_UUID]);
 	doc_set_text(vg, "name", field[VG_NAME]);
 	doc_set_add(doc_child(vg, "pvs"), field[PV_UUID]);
+	/* Not pv_missing, which a PV keeps after its return. */
+	if (*field[PV_NAME] != '/')
+		doc_set_add(doc_child(vg, "unseen"), field[PV_UUID]);
 }
 
 int shared_vgs_scan(json_t *scan, struct cm_errmsg *err)
@@ -38,7 +41,7 @@ int shared_vgs_scan(json_t *scan, struct cm_errmsg *err)
 	static const char *const argv[] = {
 		"lvm", "pvs", "--readonly", "--shared", "--foreign", "--noheadings", "--binary",
 		"--reportformat", "basic", "--separator", ":", "--config", config,
-		"-o", "pv_uuid,pv_in_use,vg_uuid,vg_name,vg_lock_type,vg_exported", NULL,
+		"-o", "pv_uuid,pv_in_use,vg_uuid,vg_name,vg_lock_type,vg_exported,pv_name", NULL,
 	};
 	char *out = NULL;
 	int r = lvm_cmd_run((char *const *)argv, PVS_TIMEOUT_S, &out, err);

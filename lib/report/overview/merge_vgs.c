@@ -2,6 +2,8 @@
 /* merge_vgs.c - the started VGs, and the problems of those that are stopped or missing. */
 #include "lib/report/overview/merge.h"
 
+#define NAMES_SHOWN	4
+
 /* An older release describes less. */
 static uint64_t rank_of(const json_t *vg)
 {
@@ -46,6 +48,46 @@ static bool has_ended(const struct merge *merge, const char *uuid)
 	return !doc_get(newest, "name");
 }
 
+/* The names of the @unseen PVs that work in @report, and that the newest metadata still has. */
+static json_t *working_pvs(const struct merge *merge, const json_t *report, const char *uuid,
+			   json_t *unseen)
+{
+	const json_t *pvs = doc_get(doc_get(doc_get(report, "vgs"), uuid), "pvs");
+	json_t *names = json_array();
+
+	DOC_EACH_MEMBER(id, unseen) {
+		const json_t *newest = doc_get(doc_get(doc_get(merge->vgs, uuid), "pvs"),
+					       DOC_KEY(id));
+		const json_t *pv = doc_get(pvs, DOC_KEY(id));
+
+		if (newest && !doc_flag(newest, "offline") && doc_is(pv, "reach", "ok"))
+			doc_append(names, json_incref(doc_get(pv, "device") ?: id));
+	}
+	return names;
+}
+
+/* A PV that no node sees is the problem of its array. */
+static void unseen_judge(struct merge *merge, const char *node, const char *uuid, const json_t *vg)
+{
+	DOC_EACH_MEMBER(report, merge->reports) {
+		json_auto_t *names = working_pvs(merge, report, uuid, doc_get(vg, "unseen"));
+		struct merge_key text;
+		json_t *problem;
+
+		if (!json_array_size(names))
+			continue;
+		text = merge_key("VG %s lacks the PV%s that %s sees as %s", doc_text(vg, "name"),
+				 json_array_size(names) > 1 ? "s" : "", DOC_KEY(report),
+				 doc_list(names, NAMES_SHOWN).text);
+		problem = problem_get(merge, FINDING_VG_MISSING, text.text);
+		problem_describe(problem, "nodes", text.text,
+				 "before the VG starts there, restore the storage paths, or the "
+				 "entries in the devices file (lvm lvmdevices --adddev)");
+		problem_add(problem, "nodes", node);
+		return;
+	}
+}
+
 /* @vg is in the list of @node, which has not started it. */
 static void unstarted_judge(struct merge *merge, const char *node, const char *uuid,
 			    const json_t *vg)
@@ -62,7 +104,9 @@ static void unstarted_judge(struct merge *merge, const char *node, const char *u
 				 merge_key("no PV of VG %s is visible", name).text,
 				 finding_advice(FINDING_VG_MISSING, name, NULL).text);
 		problem_add(problem, "nodes", node);
-	} else if (!is_started) {
+	} else if (is_started) {
+		unseen_judge(merge, node, uuid, vg);
+	} else {
 		problem = problem_get(merge, FINDING_VG_STOPPED, "");
 		problem_describe(problem, "vgs", "not started on any node", NULL);
 		problem_add(problem, "vgs", name);
