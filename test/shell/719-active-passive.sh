@@ -59,6 +59,21 @@ array_restore b 1
 wait_for 60 'its end' fails is_warned
 agent 2 stop
 
+echo '== the advice for a stopped resource'
+on 1 -i 'mkdir -p /var/lib/pacemaker/cib && cat > /var/lib/pacemaker/cib/cib.xml' <<-END
+<primitive id="db-vg" class="ocf" type="LVM-activate"><instance_attributes>
+<nvpair name="vgname" value="vg"/><nvpair name="vg_access_mode" value="lvmlockd"/>
+</instance_attributes></primitive>
+END
+# clvmd recognizes Pacemaker by the name of a socket.
+bg 1 fencer 'python3 -c "import socket, time; s = socket.socket(socket.AF_UNIX)
+s.bind(\"/run/stonith-ng\"); time.sleep(600)" &
+	until [ -e /run/advised ]; do sleep 0.3; done; kill $!; rm /run/advised /run/stonith-ng'
+is_advised() { on 2 'cmirrorctl health --cluster || :' | has 'let Pacemaker start db-vg'; }
+wait_for 30 'the advice' is_advised
+on 1 'rm /var/lib/pacemaker/cib/cib.xml && touch /run/advised'
+bg_wait fencer
+
 echo '== a node is in standby'
 agent_parameters=(activation_mode=shared lvname=data)
 agent 1 start

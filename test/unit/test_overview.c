@@ -366,6 +366,32 @@ static void test_unseen_pvs(void)
 	verdict("ok", "or added, which the node has not read yet");
 }
 
+static void advises_resource(const char *path, const char *resources)
+{
+	const char *advice = doc_text(at(view, path), "advice");
+
+	OK(strstr(advice, resources) && strstr(advice, "pcs status") && !strstr(advice, "vgchange"),
+	   "the advice is: %s", advice);
+}
+
+static void test_resources(void)
+{
+	cluster(0);
+	set(1, "", "{'shared_vgs':{'W':{'name':'db'}, 'X':{'name':'own'}}}");
+	set(2, "", "{'setup':{'resources':{'db':{'db-b':'db-b', 'db-a':'db-a'}}}}");
+	verdict("warning vg-stopped vg-stopped", "one of two stopped VGs is Pacemaker's");
+	shows("problems.0.names", "['db']");
+	advises_resource("problems.0", "db-a, db-b");
+	OK(strstr(doc_text(at(view, "problems.1"), "advice"), "vgchange"), "the other is not");
+	set(1, "", "{'shared_vgs':{'W':{'name':'db', 'missing':true}}}");
+	verdict("warning vg-missing", "its PVs are missing");
+	advises_resource("problems.0", "db-a, db-b");
+	EACH_NODE(n)
+		set(n, "", "{'vgs':{}}");
+	verdict("warning no-vg", "no VG is started");
+	advises_resource("problems.0", "db-a, db-b");
+}
+
 static void test_groups(void)
 {
 	cluster(0);
@@ -676,6 +702,7 @@ int main(void)
 	test_hidden();
 	test_missing_vgs();
 	test_unseen_pvs();
+	test_resources();
 	test_groups();
 	test_sharing();
 	test_events();

@@ -238,8 +238,9 @@ static void corosync_settings_add(json_t *settings)
 	free(text);
 }
 
-static void strict_resource_add(void *answer, const struct cib_volume *volume)
+static void resource_add(void *answer, const struct cib_volume *volume)
 {
+	doc_set_add(doc_child(doc_child(answer, "resources"), volume->vg), volume->id);
 	if (!volume->allows_missing_pv)
 		doc_append(doc_array(answer, "strict_resources"),
 			   json_pack("{ss ss ss}", "id", volume->id, "vg", volume->vg, "lv",
@@ -253,7 +254,7 @@ static int setup_check(const char *unused, json_t *answer)
 	(void)unused;
 	units_judge(answer);
 	if (has_pacemaker())
-		pacemaker_volume_each(strict_resource_add, answer);
+		pacemaker_volume_each(resource_add, answer);
 	own_settings_add(answer);
 	corosync_settings_add(doc_child(answer, "settings"));
 	dlm_ports_look(&blocked);
@@ -326,7 +327,7 @@ void survey_setup(json_t *doc, struct checks *checks, const struct report *repor
 		(void)json_array_extend(findings, doc_get(doc_get(cluster, "fencing"), "findings"));
 	(void)json_array_extend(findings, doc_get(doc_get(cluster, "votes"), "findings"));
 	(void)json_array_extend(findings, doc_get(answer, "findings"));
-	doc_copy(setup, answer, "settings", "strict_resources", NULL);
+	doc_copy(setup, answer, "settings", "resources", "strict_resources", NULL);
 	doc_copy(doc_child(setup, "settings"), doc, "use_lvmlockd", NULL);
 	module_add(setup, answer, report);
 	ports_add(setup, doc_get(answer, "blocked"), doc_get(doc, "peers"));

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* merge_vgs.c - the started VGs, and the problems of those that are stopped or missing. */
+#include <string.h>
+
 #include "lib/report/overview/merge.h"
 
 #define NAMES_SHOWN	4
@@ -18,9 +20,28 @@ static void vgs_choose(struct merge *merge)
 				doc_set(merge->vgs, DOC_KEY(vg), json_incref(vg));
 }
 
+/* For the VG @name, or with NULL for any. It is empty unless Pacemaker has a resource for it. */
+static struct merge_key resource_advice(const struct merge *merge, const char *name)
+{
+	json_auto_t *ids = json_object();
+	json_auto_t *sorted = NULL;
+
+	DOC_EACH_MEMBER(report, merge->reports)
+		DOC_EACH_MEMBER(of_vg, doc_get(doc_get(report, "setup"), "resources"))
+			if (!name || !strcmp(name, DOC_KEY(of_vg)))
+				(void)json_object_update(ids, of_vg);
+	sorted = doc_sorted(ids);
+	if (!json_array_size(sorted))
+		return (struct merge_key){ "" };
+	return merge_key("let Pacemaker start %s: check pcs status, and enable the resource or its "
+			 "group if it is disabled", doc_list(sorted, NAMES_SHOWN).text);
+}
+
 /* After a power failure, for example, nothing may have started, and so nothing can fail. */
 static void no_vg_report(struct merge *merge)
 {
+	struct merge_key advice = resource_advice(merge, NULL);
+
 	if (json_object_size(merge->vgs) || merge->has_unknown)
 		return;
 	DOC_EACH_MEMBER(report, merge->reports) {
@@ -29,7 +50,8 @@ static void no_vg_report(struct merge *merge)
 		if (!doc_flag(report, "lists_all_vgs"))
 			continue;
 		problem = problem_get(merge, FINDING_NO_VG, "");
-		problem_describe(problem, "nodes", "no shared VG is started", NULL);
+		problem_describe(problem, "nodes", "no shared VG is started",
+				 *advice.text ? advice.text : NULL);
 		problem_add(problem, "nodes", DOC_KEY(report));
 	}
 }
@@ -94,6 +116,7 @@ static void unstarted_judge(struct merge *merge, const char *node, const char *u
 {
 	bool is_started = doc_get(merge->vgs, uuid);
 	const char *name = doc_text(vg, "name");
+	struct merge_key advice = resource_advice(merge, name);
 	json_t *problem;
 
 	if (!*name || (!is_started && has_ended(merge, uuid)))
@@ -102,13 +125,17 @@ static void unstarted_judge(struct merge *merge, const char *node, const char *u
 		problem = problem_get(merge, FINDING_VG_MISSING, name);
 		problem_describe(problem, "nodes",
 				 merge_key("no PV of VG %s is visible", name).text,
+				 *advice.text ?
+				 merge_key("restore its storage, and %s; if the VG is gone for "
+					   "good: cmirrorctl dismiss %s", advice.text, name).text :
 				 finding_advice(FINDING_VG_MISSING, name, NULL).text);
 		problem_add(problem, "nodes", node);
 	} else if (is_started) {
 		unseen_judge(merge, node, uuid, vg);
 	} else {
-		problem = problem_get(merge, FINDING_VG_STOPPED, "");
-		problem_describe(problem, "vgs", "not started on any node", NULL);
+		problem = problem_get(merge, FINDING_VG_STOPPED, advice.text);
+		problem_describe(problem, "vgs", "not started on any node",
+				 *advice.text ? advice.text : NULL);
 		problem_add(problem, "vgs", name);
 	}
 }
