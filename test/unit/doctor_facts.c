@@ -70,6 +70,9 @@ const char *const doctor_well[SOURCE_COUNT] = {
 		"LVM2_VG_MISSING_PV_COUNT=0\n"
 		"  LVM2_VG_NAME=own LVM2_VG_LOCK_TYPE= LVM2_VG_LOCK_ARGS= "
 		"LVM2_VG_MISSING_PV_COUNT=1\n",
+	[SOURCE_PVS] = "  LVM2_VG_NAME=vg LVM2_PV_NAME=/dev/a\n"
+		"  LVM2_VG_NAME=vg LVM2_PV_NAME=/dev/b\n"
+		"  LVM2_VG_NAME=own LVM2_PV_NAME=[unknown]\n",
 	[SOURCE_ALARMS] = "",
 	[SOURCE_LEGS] = "mirror=vg/data\ndegraded=\n",
 	[SOURCE_HEALTH] = "summary=3 nodes, 2 arrays, 1 mirror\n",

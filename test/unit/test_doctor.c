@@ -334,9 +334,14 @@ static void test_vgs(void)
 	finds("?vgs", "VG own has sanlock locks");
 	EDIT(VGS, ":rig", ":rig2");
 	finds("!vgs", "VG vg belongs to cluster rig2, but this is rig");
-	EDIT(VGS, "COUNT=0", "COUNT=2");
+	EDIT(PVS, "/dev/a", "[unknown]");
+	EDIT(PVS, "/dev/b", "[unknown]");
 	finds("!vgs", "does not see 2 of the disks of VG vg");
-	EDIT(VGS, "COUNT=0", "COUNT=1");
+	EDIT(VGS, "COUNT=0", "COUNT=1");	/* it has returned, and is still flagged */
+	finds("", "shared: vg");
+	STUCK(PVS);
+	finds("!vgs", "no answer from a disk");
+	EDIT(PVS, "/dev/a", "[unknown]");
 	ANSWERS(HEALTH, 0, "summary=\n\nproblem=array-offline\nseverity=warning\ntext=offline\n"
 		"advice=leg online\n");
 	finds("?health", "leg online");

@@ -30,6 +30,7 @@ enum source {
 	SOURCE_LVMLOCKD,	/* lvmlockctl --info --dump */
 	SOURCE_LVM_CONF,	/* lvmconfig, with its defaults; keys without their sections */
 	SOURCE_VGS,
+	SOURCE_PVS,
 	SOURCE_HALF_MADE,	/* lvs, of LVs with the tag cmirror_new */
 	SOURCE_MODULE,		/* modinfo of ours, for the running kernel */
 	SOURCE_STOCK_MODULE,	/* and of dm-log-userspace */

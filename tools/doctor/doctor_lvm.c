@@ -131,7 +131,18 @@ void check_lvmlockd(struct judge *j)
 
 #define DISKS_CURE	"check their paths, `lvm lvmdevices` and devices/filter in lvm.conf"
 
-/* LVM also counts a visible PV as missing while it is offline or has stale legs. */
+/* Not vg_missing_pv_count, which includes a PV that has returned and is still flagged. */
+static unsigned int unseen_count(const struct judge *j, const char *vg)
+{
+	unsigned int count = 0;
+
+	FACT_EACH(pv, j->facts, SOURCE_PVS, "LVM2_VG_NAME")
+		count += !strcmp(object_get(pv, "LVM2_VG_NAME"), vg) &&
+			 *object_get(pv, "LVM2_PV_NAME") != '/';
+	return count;
+}
+
+/* As for an array that was taken offline. */
 static bool view_explains_missing(const struct judge *j)
 {
 	bool explains = false;
@@ -167,11 +178,11 @@ static bool vg_judge(struct judge *j, const struct object *vg)
 		judge_raise(j, FINDING_VG_FOREIGN,
 			    "VG %s belongs to cluster %s, but this is %s\nto move it here: "
 			    "lvmlockd(8), \"Changing dlm cluster name\"", name, its + 1, ours);
-	if (object_number(vg, "LVM2_VG_MISSING_PV_COUNT") && !view_explains_missing(j))
+	if (unseen_count(j, name) && !view_explains_missing(j))
 		judge_raise(j, FINDING_PV_MISSING,
-			    "this node does not see %s of the disks of VG %s\n" DISKS_CURE "; if "
+			    "this node does not see %u of the disks of VG %s\n" DISKS_CURE "; if "
 			    "permanently lost: lvconvert --repair, vgreduce --removemissing",
-			    object_get(vg, "LVM2_VG_MISSING_PV_COUNT"), name);
+			    unseen_count(j, name), name);
 	return true;
 }
 
@@ -182,14 +193,16 @@ void check_vgs(struct judge *j)
 
 	if (!judge_needs(j, SOURCE_LVM_CONF, "lvm"))
 		return;
-	if (j->facts->of[SOURCE_VGS].state == FACT_STUCK) {
+	if (j->facts->of[SOURCE_VGS].state == FACT_STUCK ||
+	    j->facts->of[SOURCE_PVS].state == FACT_STUCK) {
 		judge_raise(j, FINDING_PV_HUNG,
 			    "lvm gets no answer from a disk\nfind the path that hangs (dmesg, "
 			    "multipath -ll), or a device on one that is suspended (dmsetup info "
 			    "-c)");
 		return;
 	}
-	if (!judge_wants(j, SOURCE_VGS, "the volume groups"))
+	if (!judge_wants(j, SOURCE_VGS, "the volume groups") ||
+	    !judge_wants(j, SOURCE_PVS, "the PVs"))
 		return;
 	FACT_EACH(vg, j->facts, SOURCE_VGS, "LVM2_VG_NAME")
 		if (vg_judge(j, vg))
