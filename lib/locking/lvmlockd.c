@@ -49,7 +49,8 @@ static int dial(struct cm_errmsg *err)
 			(void)close(fd);
 		cm_err_set(err,
 			   "lvmlockd is not running: start it (systemctl start lvmlockd), then "
-			   "vgchange --lockstart; if it has crashed, reboot that node");
+			   "vgchange --lockstart; if it has crashed, reboot that node; if it is a "
+			   "resource of Pacemaker, see pcs status instead");
 		return r == -ENOENT ? -ECONNREFUSED : r;
 	}
 	return fd;

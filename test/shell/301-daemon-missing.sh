@@ -22,7 +22,7 @@ cluster_up
 mirror data 16M -an
 on 3 'vgchange -q -q --lock-stop vg
 	kill $(pgrep -x lvmlockd); until ! pgrep -x lvmlockd > /dev/null; do sleep 0.1; done'
-cure='lvmlockd is not running: start it'
+cure='lvmlockd is not running: start it.*pcs status'
 check_refusal 1 "n3: $cure" lvcreate -y -m1 -L 16M -n x vg
 check_refusal 1 "n3: $cure" lvchange -asy vg/data
 check_refusal 3 "n3: $cure" lvcreate -y -m1 -L 16M -n x vg

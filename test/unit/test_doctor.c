@@ -305,6 +305,10 @@ static void test_vgs(void)
 	EDIT(PROCESSES, "=lvmlockd", "=x");
 	ANSWERS(LVMLOCKD, 255, "Cannot connect to lvmlockd.\n");
 	finds("!lvmlockd", "lvmlockd does not run, and a new one cannot take over");
+	EDIT(PROCESSES, "=lvmlockd", "=x");
+	ANSWERS(LVMLOCKD, 255, "Cannot connect to lvmlockd.\n");
+	EDIT(MACHINE, "has_stock=0\n", "has_stock=0\npacemaker_owns_locks=1\n");
+	finds("!lvmlockd", "lvmlockd does not run -> it is a resource of Pacemaker");
 	ANSWERS(LVMLOCKD, ASK_ABSENT, "lvmlockctl: No such file or directory\n");
 	finds("!lvmlockd", "cannot query lvmlockd: lvmlockctl: No such");
 	EDIT(LVMLOCKD, "vg_name=vg", "vg_name=");

@@ -110,7 +110,7 @@ void check_lvmlockd(struct judge *j)
 
 	if (!judge_needs_cluster(j))
 		return;
-	if (has_crashed(j)) {
+	if (has_crashed(j) && !judge_pacemaker_owns_locks(j)) {
 		judge_raise(j, FINDING_DAEMON_DOWN,
 			    "lvmlockd does not run, and a new one cannot take over its locks\nstop "
 			    "what uses shared LVs here, and reboot this node");
