@@ -37,7 +37,8 @@ bg 1 outage env ATPHASE_PV=/dev/mapper/d chrt -f 1 atphase vg-data committed \
 wait_for 10 "the watcher" on 1 pgrep -x atphase
 bg 1 extension lvextend -L 16M vg/data
 bg_wait outage
-wait_for 60 "another attempt" has_logged 'stays suspended everywhere, trying again'
+# The leader or the part of this node meets the outage, whichever reads next.
+wait_for 60 "another attempt" has_logged 'stays suspended \(everywhere\|here\), trying again'
 for array in "${arrays[@]}"; do array_restore "$array"; done
 bg_wait extension 120
 same "$(on 1 blockdev --getsize64 /dev/vg/data)" $((16 << 20)) "the size"
