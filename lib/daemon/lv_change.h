@@ -9,6 +9,8 @@
 #include "lib/daemon/ctl.h"
 
 #define LV_SET_MAX 16U	/* changes with one commit */
+/* -ERESTART: another command got in between. Nothing has changed, so send the request again. */
+#define LV_CHANGE_E_REPEAT (-85)
 
 enum change_op {
 	CHANGE_OTHER,	/* an edit of the metadata, or a step of the LV's kind */

@@ -56,6 +56,19 @@ on 2 'modprobe md-mod && echo md9 > /sys/module/md_mod/parameters/new_array &&
 refused 'n2: /dev/ubdb is in use there' lvconvert -y -m+1 vg/m /dev/ubdb
 on 2 'echo clear > /sys/block/md9/md/array_state'
 
+echo "a PV is added after node 1 has reported its PVs"
+on 1 vgreduce vg /dev/ubdb
+said=$(grep -c 'change vg/m: ready' "$RIG_DIR/log/syslog-1")
+is_prepared() { [ "$(grep -c 'change vg/m: ready' "$RIG_DIR/log/syslog-1")" -gt "$said" ]; }
+on 2 pkill -STOP -o -x clvmd
+bg 1 extension lvextend -l+1 vg/m
+wait_for 10 "the report of node 1" is_prepared
+on 1 lvm.plain vgextend vg /dev/ubdb
+on 2 pkill -CONT -o -x clvmd
+bg_wait extension
+grep -q 'the PVs of the VG changed' "$RIG_DIR/log/syslog-1"
+wait_sync vg/m
+
 echo "the sector size of the log does not matter"
 on 1 lvconvert -y --mirrorlog disk vg/m $large
 get_lv 1 vg/m_mlog devices | has $large

@@ -8,6 +8,7 @@
 #include "daemons/clvmd/common/device_limits.h"
 #include "lib/lvm/lvm_said.h"
 #include "lib/mirror/extent_map.h"
+#include "lib/daemon/lv_change.h"
 #include "test/lib/tap.h"
 #include "test/unit/metadata.h"
 
@@ -50,7 +51,7 @@ static void limits(void)
 		   "case %zu", i);
 	}
 	IS_INT(device_limits_check_current(list, 7, &err), 0, "the same PVs");
-	IS_INT(device_limits_check_current(list, 8, &err), -EAGAIN, "PVs changed since the report");
+	IS_INT(device_limits_check_current(list, 8, &err), LV_CHANGE_E_REPEAT, "other PVs");
 	do
 		(void)snprintf(entry, sizeof(entry), "size F %u /dev/f", count++);
 	while (device_limits_add(list, "n3", entry));

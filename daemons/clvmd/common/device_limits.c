@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/common/store_memory.h"
+#include "lib/daemon/lv_change.h"
 
 struct entry {
 	char kind[16], pv_uuid[40], path[256], node[128];
@@ -98,7 +99,7 @@ int device_limits_check_current(const char *list, uint64_t pvs_hash, struct cm_e
 			continue;
 		cm_err_set(err, "the PVs of the VG changed after %s had checked them. Retry",
 			   e.node);
-		return -EAGAIN;
+		return LV_CHANGE_E_REPEAT;
 	}
 	return 0;
 }

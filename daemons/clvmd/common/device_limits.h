@@ -38,7 +38,7 @@ struct device_use {
 bool device_limits_add(char list[DEVICE_LIMITS_BYTES], const char *node, const char *entry);
 /* Returns 0, or -ENODEV with the node, the device and the remedy in @err. */
 int device_limits_check(const char *list, const struct device_use *use, struct cm_errmsg *err);
-/* Returns 0, or -EAGAIN with @err if a node examined other PVs than those with @pvs_hash. */
+/* 0, or LV_CHANGE_E_REPEAT with @err if a node examined other PVs than those with @pvs_hash. */
 int device_limits_check_current(const char *list, uint64_t pvs_hash, struct cm_errmsg *err);
 /* Returns 0, or -ENOMEM with @err if a node cannot lock @bytes. */
 int device_limits_check_memory(const char *list, uint64_t bytes, struct cm_errmsg *err);

@@ -17,6 +17,7 @@
 
 /* An activation may wait for a joiner's transfer or for fencing on each node in turn. */
 #define CALL_TIMEOUT_S 180
+#define CHANGE_REPEATS 16
 #define PING_TIMEOUT_S 10
 
 struct node_result {
@@ -410,6 +411,11 @@ int clvmd_change(const struct lv_change *change, size_t count,
 	if (!change->is_test)	/* it would go on without us, and nobody would hear its end */
 		interrupts_defer();
 	rc = request_send(request, &reply, &err);
+	for (int i = 0; rc == LV_CHANGE_E_REPEAT && i < CHANGE_REPEATS && !interrupts_seen(); i++) {
+		args_free(&reply.line);
+		reply = (struct reply){ 0 };
+		rc = request_send(request, &reply, &err);
+	}
 	/* Another node may have taken the same step. */
 	if (rc == -EALREADY && change->kind && !strcmp(change->kind, "move"))
 		rc = 0;
