@@ -503,7 +503,9 @@ static int plain_start(struct cm_errmsg *err)
 static int up_go(struct work *w, struct cm_errmsg *err)
 {
 	struct cm_errmsg undo_err;
-	int r = up.was_active && !is_healing(w) ? private_devices_publish(up.mir, err) : 0;
+	/* A forced resume reads no metadata. */
+	bool publishes = up.was_active && up.mir && !is_healing(w);
+	int r = publishes ? private_devices_publish(up.mir, err) : 0;
 
 	if (r && take_down(&undo_err))
 		work_say("log undo: %s", undo_err.text);
