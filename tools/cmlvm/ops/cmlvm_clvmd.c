@@ -411,11 +411,8 @@ int clvmd_change(const struct lv_change *change, size_t count,
 	if (!change->is_test)	/* it would go on without us, and nobody would hear its end */
 		interrupts_defer();
 	rc = request_send(request, &reply, &err);
-	for (int i = 0; rc == LV_CHANGE_E_REPEAT && i < CHANGE_REPEATS && !interrupts_seen(); i++) {
-		args_free(&reply.line);
-		reply = (struct reply){ 0 };
+	for (int i = 0; rc == LV_CHANGE_E_REPEAT && i < CHANGE_REPEATS && !interrupts_seen(); i++)
 		rc = request_send(request, &reply, &err);
-	}
 	/* Another node may have taken the same step. */
 	if (rc == -EALREADY && change->kind && !strcmp(change->kind, "move"))
 		rc = 0;
