@@ -116,11 +116,25 @@ static bool has_room(const struct separation *s, const char *array)
 	return leg_sect(s, 0, array) + free_sect(s, array) > s->mir->len_sect;
 }
 
+static bool has_log_room(const struct separation *s, const struct mir_sub *leg, uint64_t sect)
+{
+	for (uint32_t i = 0; i < s->mir->log_count; i++)
+		if (s->mir->log.len_sect == sect && mir_subs_share_pv(leg, &s->mir->log_copy[i]))
+			return true;
+	INVENTORY_EACH(pv, s->inventory->pvs)
+		if (pv->free_sect >= sect && mir_sub_uses_pv(leg, pv->id.pv_uuid))
+			return true;
+	return false;
+}
+
 uint32_t arrays_with_room(const struct inventory *inventory, const struct mir *mir)
 {
 	const struct separation s = { .inventory = inventory, .mir = mir };
 	uint32_t count = 0;
 
+	/* An unmirrored store cannot move, so its log copy needs room on its own PVs. */
+	if (mir->is_store && !has_log_room(&s, &mir->self, inventory->survey.extent_bytes / 512))
+		return 0;
 	INVENTORY_EACH(pv, inventory->pvs) {
 		bool is_last = true;
 
@@ -156,17 +170,6 @@ static uint64_t log_sect(const struct mir *mir, uint64_t extent_sect)
 			      DISK_SLOTS_MAX, &ignored) == CM_E_DISK_SPACE)
 		sect += extent_sect;
 	return sect;
-}
-
-static bool has_log_room(const struct separation *s, const struct mir_sub *leg, uint64_t sect)
-{
-	for (uint32_t i = 0; i < s->mir->log_count; i++)
-		if (s->mir->log.len_sect == sect && mir_subs_share_pv(leg, &s->mir->log_copy[i]))
-			return true;
-	INVENTORY_EACH(pv, s->inventory->pvs)
-		if (pv->free_sect >= sect && mir_sub_uses_pv(leg, pv->id.pv_uuid))
-			return true;
-	return false;
 }
 
 static bool holds_any_leg(const struct mir *mir, const struct inventory_pv *pv)
