@@ -36,6 +36,7 @@ scene_stops_writing() { fs_stop "$@"; }
 scene_boots_again() {
 	wait_for 200 "the end of node $1" node_gone "$1"
 	went_down_well "$1"
+	left_to_pacemaker "$1" srv-data.mount
 	in_order "$1" 'Stopped pacemaker.service' 'Stopping clvmd.service'
 	boot "$1"
 	scene_is_back "$1"

@@ -280,6 +280,7 @@ echo '== a shutdown'
 fs_stop 1 2
 shut_down 1
 went_down_well 1
+left_to_pacemaker 1 srv-data.mount
 db_runs_on 2
 joins 1
 fs_stop 1

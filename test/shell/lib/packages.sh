@@ -57,15 +57,16 @@ in_order() {
 }
 
 # went_down_well N: no unit has failed or had to be waited for, and no daemon has found fault.
-# systemd also tries to unmount what Pacemaker has mounted, before Pacemaker stops its users.
 went_down_well() {
-	local unit
-	unit=$(journal "$1" | sed -n 's,.* Filesystem(.*: unmounted /\(.*\) successfully$,\1,p' |
-		tail -n 1 | tr / -)
 	! journal "$1" | sed -n '/Stopped target multi-user.target/,$p' |
-		grep -vF "systemd[1]: $unit.mount: Failed" |
 		grep -E 'Failed with result|timed out| err: ' ||
 		die "node $1 did not go down well"
+}
+
+# left_to_pacemaker N UNIT: systemd has not tried to stop that mount unit.
+left_to_pacemaker() {
+	! journal "$1" | grep -F "systemd[1]: Unmounting $2" ||
+		die "systemd has not left $2 to Pacemaker on node $1"
 }
 
 nobody_fenced() { ! grep -s 'fenced node' "$RIG_DIR/log/fence" || die "a node was fenced"; }
