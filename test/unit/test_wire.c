@@ -29,7 +29,7 @@ static struct wire_msg msg_of(uint8_t type)
 	return msg;
 }
 
-/* A message of @type with all its fields in range. */
+/* A message of @type with all fields in range. Assigning a struct would undefine its padding. */
 static struct wire_msg good_of(uint8_t type)
 {
 	struct wire_msg msg = msg_of(type);
@@ -42,11 +42,12 @@ static struct wire_msg good_of(uint8_t type)
 		msg.u.hello.fencing = WIRE_FENCING_ON;
 		break;
 	case WIRE_JOIN:
-		msg.u.join = (struct wire_join){ .region_count = 1, .region_size_sect = 2,
-						 .client = WIRE_CLIENT_KMOD };
+		msg.u.join.region_count = 1;
+		msg.u.join.region_size_sect = 2;
+		msg.u.join.client = WIRE_CLIENT_KMOD;
 		break;
 	case WIRE_PROPOSE:
-		msg.u.propose = (struct wire_propose){ 1, 0, 1, 0 };
+		msg.u.propose.claim_id = msg.u.propose.hi = 1;
 		break;
 	case WIRE_ACK:
 	case WIRE_RELEASE:
@@ -58,13 +59,16 @@ static struct wire_msg good_of(uint8_t type)
 		msg.u.oos_set.cause = WIRE_OOS_FAILED;
 		break;
 	case WIRE_STATE_DONE:
-		msg.u.state_done = (struct wire_state_done){ 1, 1, 1 };
+		msg.u.state_done.nodeid = 1;
+		msg.u.state_done.join_seq = msg.u.state_done.count = 1;
 		break;
 	case WIRE_MARKS_ACK:
-		msg.u.marks_ack = (struct wire_marks_ack){ 1, 0, 1 };
+		msg.u.marks_ack.nodeid = 1;
+		msg.u.marks_ack.seq = 1;
 		break;
 	case WIRE_LEG_CHANGE:
-		msg.u.leg_change = (struct wire_leg_change){ .op = WIRE_LEG_TICK, .gen = 1 };
+		msg.u.leg_change.op = WIRE_LEG_TICK;
+		msg.u.leg_change.gen = 1;
 		break;
 	case WIRE_GIVEBACK:
 	case WIRE_LEG_ACK:
@@ -78,12 +82,12 @@ static struct wire_msg good_of(uint8_t type)
 		msg.u.leg_tested.poll = 1;
 		break;
 	case WIRE_DOMAIN ... WIRE_WITNESS_STORED:
-		msg.u.witness_ack = (struct wire_witness_ack){
-			1, type == WIRE_WITNESS_ACK || type >= WIRE_WITNESS_STORE };
+		msg.u.witness_ack.nodeid = 1;
+		msg.u.witness_ack.change = type == WIRE_WITNESS_ACK || type >= WIRE_WITNESS_STORE;
 		memset(msg.uuid, 0, sizeof(msg.uuid));
 		break;
 	case WIRE_THROTTLE:
-		msg.u.throttle = (struct wire_throttle){ .serial = 1, .origin = 1 };
+		msg.u.throttle.serial = msg.u.throttle.origin = 1;
 		break;
 	case WIRE_SLOT:
 	case WIRE_STATE:
