@@ -17,6 +17,7 @@ reads_of() {
 }
 is_shared() { [ "$(reads_of "$1" randread)" -gt 250 ]; }
 is_avoided() { [ "$(reads_of "$1" "$2")" -lt 20 ]; }
+is_trusted() { is_shared "$1" && [ "$(leg "$1" slow)" = false ]; }
 
 outage_mirror 32M
 names=(a b)
@@ -37,6 +38,8 @@ for pattern in read randread; do
 done
 
 echo "== reads that take less than the writes of both legs are no fault of their leg"
+# A busy machine can make a leg slow by a margin too small for a warning.
+wait_for 30 "a leg that is not slow" is_trusted 0
 array_target a "delay /dev/ubda $array_offset 40 /dev/ubda $array_offset 2000" 1
 array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 2000" 1
 bg 1 writer 'dd if=/dev/zero of=/dev/vg/data bs=4k count=500 oflag=direct status=none &
