@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # After an outage, each inactive mirror is healed by one node only, and a PV that has missed a
-# commit gets it as soon as it accepts writes again.
+# commit gets it as soon as it accepts writes again. No healing begins without a current leg.
 # long
 # subjects: arrays metadata
 # rig: pair-arrays --module all
@@ -14,9 +14,30 @@ seqno_on() {
 pvs_agree() { [ "$(seqno_on a)" = "$(seqno_on b)" ]; }
 all_are_marked() { [ "$(on 1 lvs -o lv_tags vg 2>&1 | grep -c cmirror_stale)" = $count ]; }
 activations() { cat "$RIG_DIR"/log/syslog-[12] | grep -c 'vg/once.*activated until' || :; }
+half_is_healing() { grep 'vg/half: activated until' "$RIG_DIR"/log/syslog-[12]; }
 refusals() { cat "$RIG_DIR"/log/syslog-[12] | grep -E 'rejects writes|committed again'; }
 
 arrays_vg a b
+
+echo '== an array fails while the healing of an unfinished copy waits for another node'
+resync_compare 0
+array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 300" 1
+on 1 'lvcreate -qq -y -aey -m1 -n half -L 160M vg && cmirrorctl resync pause vg/half &&
+	lvchange -an vg/half'
+array_restore b 1
+resync_compare 1
+wait_for 60 'the plan to heal it' on 1 grep -qx vg/half /run/cmirror/healing
+on 2 pkill -STOP -o -x clvmd
+healing_resume 1
+sleep 25	# node 1 begins after 15 s
+array_fail b
+on 2 pkill -CONT -o -x clvmd
+sleep 15
+fails half_is_healing
+array_restore b
+wait_for 200 'the healing' half_is_healing
+on 1 lvremove -qq -y vg/half
+wait_for 60 'clean metadata' metadata_is_clean
 
 echo '== a PV rejects a commit, and would reject the next'
 array_refuse_writes b

@@ -110,29 +110,40 @@ static const struct model_lv *top_of(const struct model *model, const struct mod
 	return (*lv->listing.origin ? model_lv_find(model, lv->listing.origin) : NULL) ?: lv;
 }
 
-/* Another node may have healed it since this one last read the metadata. */
-static bool is_healed(const struct model_lv *lv)
+static bool has_legs_to_heal(const struct model_lv *lv, const struct mir *mir,
+			     const struct metadata_copies *copies)
+{
+	struct lv_listing listing = { .is_unsynced = false };
+	json_auto_t *inventory = json_object();
+	struct marked_legs marked;
+
+	if (stale_legs_marked(mir))
+		return staleness_read(NULL, mir, copies, &marked) == STALE_HEALABLE;
+	inventory_add_log(inventory, NULL, mir, lv, copies, &listing);
+	return listing.is_unsynced;
+}
+
+/* Since this node listed it, another may have healed it, or an array may have failed. */
+static bool listing_is_outdated(const struct model_lv *lv)
 {
 	struct metadata_copies copies = { .vg_name = lv->vg->name, .vg_uuid = lv->vg->uuid };
 	const struct metadata_copy *newest;
-	struct lv_listing listing = { .is_synced = false };
-	json_auto_t *inventory = json_object();
 	struct dm_config_tree *tree = NULL;
 	struct cm_errmsg ignored;
 	struct mir *mir = NULL;
+	bool is_outdated;
 
 	if (!copies_add_all(&copies, lv->vg))
 		(void)metadata_copies_read(&copies);
 	newest = metadata_copies_newest(&copies);
 	tree = newest ? metadata_parse(newest->text) : NULL;
-	if (tree && !mirror_find(lv, tree, &mir, &ignored) && !stale_legs_marked(mir) &&
-	    !mir->merging)
-		inventory_add_log(inventory, NULL, mir, lv, &copies, &listing);
+	is_outdated = tree && !mirror_find(lv, tree, &mir, &ignored) && !mir->merging &&
+		      !has_legs_to_heal(lv, mir, &copies);
 	mir_free(mir);
 	if (tree)
 		dm_config_destroy(tree);
 	metadata_copies_free(&copies);
-	return listing.is_synced;
+	return is_outdated;
 }
 
 int job_heal(struct job_run *run)
@@ -150,7 +161,7 @@ int job_heal(struct job_run *run)
 	/* A command may just have deactivated it on another node, in order to remove it. */
 	if (run->job->result == JOB_DEFERRED)
 		(void)poll(NULL, 0, SECOND_LOOK_MS);
-	if (is_healed(run->lv) || !heal_may_begin())
+	if (listing_is_outdated(run->lv) || !heal_may_begin())
 		return JOB_DEFERRED;
 	r = temporary_activate_for_healing(lv->vg->name, lv->listing.name, lv->dm_uuid, true, &err);
 	if (r == -EALREADY)
