@@ -172,10 +172,15 @@ enum plugin_state print_cluster_plugin(FILE *out, const json_t *view)
 	return state_of(doc_text(view, "health"));
 }
 
-/* Each online change stops its mirror for a moment, in which its real health is unknown. */
-static bool asks_again(bool is_stopped, uint64_t start_ms)
+/*
+ * Each online change stops its mirror for a moment, in which its real health is unknown. The wait
+ * begins with the first answer, which can be slow on a busy node.
+ */
+static bool asks_again(bool is_stopped, uint64_t *until_ms)
 {
-	return is_stopped && cm_clock_ms() < start_ms + SETTLE_MS && !poll(NULL, 0, AGAIN_MS);
+	if (!*until_ms)
+		*until_ms = cm_clock_ms() + SETTLE_MS;
+	return is_stopped && cm_clock_ms() < *until_ms && !poll(NULL, 0, AGAIN_MS);
 }
 
 static bool view_has_stopped(const json_t *view)
@@ -196,11 +201,11 @@ static bool report_has_stopped(const struct report *report)
 
 static int cluster_health(struct cm_errmsg *err)
 {
-	uint64_t start_ms = cm_clock_ms();
+	uint64_t until_ms = 0;
 	json_auto_t *view = NULL;
 	int r = cluster_view_await(&view, err);
 
-	while (!r && asks_again(view_has_stopped(view), start_ms)) {
+	while (!r && asks_again(view_has_stopped(view), &until_ms)) {
 		json_decrefp(&view);
 		r = cluster_view_get(&view, err);
 	}
@@ -213,7 +218,7 @@ static int cluster_health(struct cm_errmsg *err)
 int verb_health(const struct call *call, struct cm_errmsg *err)
 {
 	enum plugin_state state = PLUGIN_UNKNOWN;
-	uint64_t start_ms = cm_clock_ms();
+	uint64_t until_ms = 0;
 	struct call quick = *call;
 	struct report report;
 	int r;
@@ -222,7 +227,7 @@ int verb_health(const struct call *call, struct cm_errmsg *err)
 		return cluster_health(err);
 	quick.timeout_s = TIMEOUT_S;
 	r = call_report(&quick, NULL, &report, err);
-	while (!r && asks_again(report_has_stopped(&report), start_ms)) {
+	while (!r && asks_again(report_has_stopped(&report), &until_ms)) {
 		report_free(&report);
 		r = call_report(&quick, NULL, &report, err);
 	}
