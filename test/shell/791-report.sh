@@ -94,6 +94,16 @@ has 'n2 is missing: no answer' < "$top/MISSING"
 [ -e "$top/n1/INDEX" ]
 signal 2 CONT clvmd
 
+echo '== dlm_controld answers only after the timeout, and survives that'
+on 1 'printf "%s\n" "#!/bin/sh" "[ \$1 != status ] || exit" "exec $(command -v dlm_tool) \$@" \
+	> /usr/local/sbin/dlm_tool && chmod +x /usr/local/sbin/dlm_tool'
+on 1 pkill -STOP -x dlm_controld
+on 1 cmirrorctl report --output /run/late.tar.gz --timeout 10 || :
+on 1 'pgrep -f "dlm_tool ls -[n]$" && rm /usr/local/sbin/dlm_tool'
+on 1 pkill -CONT -x dlm_controld
+wait_for 30 'the end of dlm_tool' on 1 '! pgrep -x dlm_tool'
+on 1 dlm_tool ls | has lvm_vg
+
 echo '== no quorum'
 on_all 'corosync-cmapctl -s quorum.two_node u8 0 && corosync-cmapctl -s quorum.expected_votes u32 5'
 view_wait 1 '.nodes[].quorate' 'false false'

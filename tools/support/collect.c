@@ -69,8 +69,9 @@ static const struct item {
 	{ "corosync.conf", "cat /etc/corosync/corosync.conf" },
 	{ "quorum", "corosync-quorumtool -s; corosync-cfgtool -s; corosync-cpgtool" },
 	{ "dlm.conf", "cat /etc/dlm/dlm.conf" },
-	{ "dlm", "dlm_tool status; dlm_tool ls -n; dlm_tool dump_config" },
-	{ "dlm-log", "dlm_tool dump | tail -n 2000" },
+	/* Out of the timeout's reach: dlm_controld can die of SIGPIPE if its client is killed. */
+	{ "dlm", "setsid -w sh -c 'dlm_tool status; dlm_tool ls -n; dlm_tool dump_config'" },
+	{ "dlm-log", "setsid -w dlm_tool dump | tail -n 2000" },
 	/* Only one lvmlockctl can run at a time, and the doctor runs one too. */
 	{ "lvmlockd", "while lvmlockctl --info; [ $? = 158 ]; do sleep 1; done" },
 	{ "pacemaker", "crm_mon -1" },
