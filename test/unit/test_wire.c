@@ -59,12 +59,10 @@ static struct wire_msg good_of(uint8_t type)
 		msg.u.oos_set.cause = WIRE_OOS_FAILED;
 		break;
 	case WIRE_STATE_DONE:
-		msg.u.state_done.nodeid = 1;
-		msg.u.state_done.join_seq = msg.u.state_done.count = 1;
+		msg.u.state_done.join_seq = msg.u.state_done.count = msg.u.state_done.nodeid = 1;
 		break;
 	case WIRE_MARKS_ACK:
-		msg.u.marks_ack.nodeid = 1;
-		msg.u.marks_ack.seq = 1;
+		msg.u.marks_ack.seq = msg.u.marks_ack.nodeid = 1;
 		break;
 	case WIRE_LEG_CHANGE:
 		msg.u.leg_change.op = WIRE_LEG_TICK;
