@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # After an outage, each inactive mirror is healed by one node only, and a PV that has missed a
-# commit gets it as soon as it accepts writes again. No healing begins without a current leg.
+# commit gets it as soon as it accepts writes again. Healing waits for every current leg.
 # long
 # subjects: arrays metadata
 # rig: pair-arrays --module all

@@ -95,6 +95,7 @@ has 'n2 is missing: no answer' < "$top/MISSING"
 signal 2 CONT clvmd
 
 echo '== dlm_controld answers only after the timeout, and survives that'
+# Only the answer to "ls" is fatal, so "status" must not wait in front of it.
 on 1 'printf "%s\n" "#!/bin/sh" "[ \$1 != status ] || exit" "exec $(command -v dlm_tool) \$@" \
 	> /usr/local/sbin/dlm_tool && chmod +x /usr/local/sbin/dlm_tool'
 on 1 pkill -STOP -x dlm_controld
