@@ -119,6 +119,8 @@ def main() -> None:
     functions = untested(sources)
     (build / 'untested').write_text(''.join(f'{size} {place}\n' for size, place in functions))
     print(f"{len(functions)} functions never ran: see {build / 'untested'}")
+    if lost := list(build.glob('counts/*.lost')):
+        print(f'The counts of {len(lost)} boots are missing: those nodes did not answer')
 
 
 main()

@@ -140,8 +140,9 @@ booted() {
 alive() { node_lives "$1"; }
 
 # pause N / resume N: the whole machine stands still (not even timers run) / goes on.
-pause() { rig_need_node "$1" && node_signal "$1" STOP; }
-resume() { rig_need_node "$1" && node_signal "$1" CONT; }
+pause() { rig_need_node "$1" && : > "$(pause_mark "$1")" && node_signal "$1" STOP; }
+resume() { rig_need_node "$1" && rm -f "$(pause_mark "$1")" && node_signal "$1" CONT; }
+pause_mark() { echo "$RIG_DIR/nodes/$1.paused-$(< "$RIG_DIR/nodes/$1.boots")"; }
 
 # Guest processes are traced by the node's kernel and stand still with it; a signal to them would be
 # the guest's.
@@ -293,9 +294,12 @@ coverage_save() {
 	[ -n "${CM_COVERAGE-}" ] || return 0
 	for n; do
 		file=$CM_COVERAGE/$RIG_ID-$n-$(< "$RIG_DIR/nodes/$n.boots").tar
-		if timeout -k 1 "$RIG_SLOW" "$RIG_DIR/bin/rig-on" "10.78.$n.2" \
+		[ ! -e "$(pause_mark "$n")" ] || continue
+		if timeout -k 1 $((10 * RIG_SLOW)) "$RIG_DIR/bin/rig-on" "10.78.$n.2" \
 			"$RIG_DIR/nodes/$n.pid" /host/rig/node/coverage > "$file" 2> /dev/null; then
 			gzip -1f "$file"
+		else
+			: > "$file.lost"
 		fi
 		rm -f "$file"
 	done
