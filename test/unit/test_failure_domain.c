@@ -87,7 +87,7 @@ static void ranks_check(struct pv_rank_request request, const char *expected, co
 
 	for (size_t i = 0; i < sizeof(found) - 1; i++)
 		found[i] = "onasc"[rank[i]];
-	IS_STR(found, expected, name);
+	IS_STR(found, expected, "%s", name);
 	dm_config_destroy(tree);
 }
 

@@ -203,8 +203,9 @@ static void test_large_record(void)
 		.request = { 4001, 1, NOW_S, UINT32_MAX },
 		.state = { .serial = 10000000, .started_id = 4001, .finished_id = 3997,
 			   .nodeid = 31, .updated_s = NOW_S, .done_sect = size, .size_sect = size,
-			   .found = { size, 255, 255, size }, .finished_s = NOW_S,
-			   .last = { size, 255, 255, size }, .zone_found_sect = size / SCRUB_ZONES,
+			   .found = { size, 255, 255, size, 0 }, .finished_s = NOW_S,
+			   .last = { size, 255, 255, size, 0 },
+			   .zone_found_sect = size / SCRUB_ZONES,
 			   .begun_stamp = NOW_S, .equal_stamp = NOW_S, .legs_id = 8ULL << 32 },
 		.discard_stamp = NOW_S,
 	};
