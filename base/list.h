@@ -40,15 +40,6 @@ static inline void list_add_tail(struct list *head, struct list *link)
 	head->prev = link;
 }
 
-/* As list_add_tail(), but in front. */
-static inline void list_add_head(struct list *head, struct list *link)
-{
-	link->prev = head;
-	link->next = head->next;
-	head->next->prev = link;
-	head->next = link;
-}
-
 /* Take @link out of its list; nothing happens when it is in none. */
 static inline void list_del(struct list *link)
 {

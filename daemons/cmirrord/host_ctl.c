@@ -65,7 +65,7 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	} else {
 		ctl_error(conn, -EINVAL, "unknown request \"%.40s\"; known: status, levels, stats, "
 			  "dump, log, report, map, throttle, suspect, preflight, legs, quiesce, "
-			  "rest, room, confirm-off, pin, pin-wait, unpin, legs-status, "
+			  "rest, room, confirm-off, pin, unpin, legs-status, "
 			  "legs-watch, legs-failed, legs-reachable, legs-offline, legs-online, "
 			  "witness-remove", req->verb);
 	}

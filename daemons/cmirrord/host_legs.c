@@ -21,7 +21,6 @@ struct leg_verb {
 static const struct leg_verb verbs[] = {
 	{ .name = "legs-status", .wait = WAIT_NONE },
 	{ .name = "legs-watch", .wait = WAIT_CHANGE },
-	{ .name = "pin-wait", .wait = WAIT_PIN },
 	{ "pin", WAIT_PIN, false, true, CMN_EV_PIN },
 	{ "unpin", WAIT_UNPIN, false, true, CMN_EV_UNPIN },
 	{ "legs-failed", WAIT_NONE, true, true, CMN_EV_LEGS_FAILED },

@@ -256,36 +256,6 @@ int clu_group_resolve(const struct clu_group *group, uint32_t nodeid,
 	return clu_port_resolve(group->port, nodeid, address);
 }
 
-static bool is_word(const char *text, size_t len, const char *word)
-{
-	return strlen(word) == len && !strncmp(text, word, len);
-}
-
-int clu_resolve(const struct clu *clu, const char *node_service,
-		union clu_address address[CLU_ADDRESSES_MAX])
-{
-	size_t len = strcspn(node_service, ":");
-	const struct clu_group *group;
-	uint32_t by_id = 0;
-	char id[16];
-
-	if (!len || !node_service[len])
-		return -EINVAL;
-	group = group_find(clu, node_service + len + 1);
-	if (!group)
-		return -ENOENT;
-	for (uint32_t i = 0; i < group->view.member_count; i++) {
-		uint32_t nodeid = group->view.member[i];
-
-		if (is_word(node_service, len, clu_node_name(clu, nodeid)))
-			return clu_group_resolve(group, nodeid, address);
-		(void)snprintf(id, sizeof(id), "%u", nodeid);
-		if (is_word(node_service, len, id))
-			by_id = nodeid;
-	}
-	return clu_group_resolve(group, by_id, address);
-}
-
 /* ---- events from the provider ---- */
 
 static void view_deliver(struct clu_group *group)

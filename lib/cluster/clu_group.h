@@ -59,9 +59,6 @@ uint16_t clu_group_port(const struct clu_group *group);
  */
 int clu_group_resolve(const struct clu_group *group, uint32_t nodeid,
 		      union clu_address address[CLU_ADDRESSES_MAX]) CM_MUST_CHECK;
-/* The same for "node:service": a node's name or id, and the name of a joined group. Or -EINVAL. */
-int clu_resolve(const struct clu *clu, const char *node_service,
-		union clu_address address[CLU_ADDRESSES_MAX]) CM_MUST_CHECK;
 
 /* "192.0.2.1:21100" or "[2001:db8::1]:21100". Returns @text. */
 #define CLU_ADDRESS_TEXT_BYTES	(INET6_ADDRSTRLEN + 8)

@@ -121,12 +121,6 @@ int legs_ctl_pin(const char *path, const char *uuid, const struct cml_pin *pin,
 	return call_for_report(path, words, uuid, timeout_ms, report, err);
 }
 
-int legs_ctl_pin_wait(const char *path, const char *uuid, uint32_t timeout_ms,
-		      struct legs_report *report, struct cm_errmsg *err)
-{
-	return call_for_report(path, "pin-wait", uuid, timeout_ms, report, err);
-}
-
 int legs_ctl_unpin(const char *path, const char *uuid, struct cm_errmsg *err)
 {
 	struct legs_report ignored;

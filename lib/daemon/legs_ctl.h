@@ -5,7 +5,6 @@
  *	legs-status uuid=
  *	pin uuid= client=kmod|connector [wants_layout=1] [missing=] [force=]
  *	    [witnesses_complete=1] [stale_gen="GEN ..."] [timeout_ms=]
- *	pin-wait uuid= timeout_ms=
  *	unpin uuid= [timeout_ms=]
  *	legs-failed uuid= legs=
  *	legs-reachable uuid= legs= [compare=] [drained=EPOCH]
@@ -89,9 +88,6 @@ int legs_ctl_status(const char *path, const char *uuid, struct legs_report *repo
 int legs_ctl_pin(const char *path, const char *uuid, const struct cml_pin *pin,
 		 uint32_t timeout_ms, struct legs_report *report,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
-/* Waits likewise for an existing pin. CML_PIN_NONE means that it has ended: pin again. */
-int legs_ctl_pin_wait(const char *path, const char *uuid, uint32_t timeout_ms,
-		      struct legs_report *report, struct cm_errmsg *err) CM_MUST_CHECK;
 /* If no table runs, this waits a few seconds for the node to leave the log. */
 int legs_ctl_unpin(const char *path, const char *uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 

@@ -104,7 +104,7 @@ static void bad_requests(void)
 	static const char *const bad[] = {
 		"pin", "pin client=x", "pin client=kmod missing=4", "pin client=kmod force=3",
 		"pin client=kmod force=1 missing=1", "pin client=kmod stale_gen=\"1 -2\"",
-		"pin-wait timeout_ms=soon", "legs-failed", "legs-failed legs=0",
+		"unpin timeout_ms=soon", "legs-failed", "legs-failed legs=0",
 		"legs-reachable legs=4", "legs-offline legs=512", "legs devs=1:2",
 	};
 	char request[256];
@@ -132,7 +132,7 @@ static void pins(void)
 	OK(becomes_current(LEG_A | LEG_B) && report.status.set.id[1] == 0xb,
 	   "both legs are current");
 	fk_pause_ms(1500);
-	OK(!legs_ctl_pin_wait(sock[2], mirror.uuid, WAIT_MS, &report, &err) &&
+	OK(!legs_ctl_status(sock[2], mirror.uuid, &report, &err) &&
 	   report.status.pin == CML_PIN_READY, "a silent table is kept while it is pinned");
 	IS_INT(ctl_client_call(sock[0], "rest uuid=LVM-hub-test on=1", 20, NULL, NULL, &err),
 	       -EBUSY, "a pinned log is not at rest");

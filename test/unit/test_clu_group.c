@@ -116,14 +116,14 @@ static void say(const struct member *member, const char *text)
 	IS_INT(clu_group_send(member->group, text, strlen(text)), 0, "send %s", text);
 }
 
-static void reaches(uint32_t from, const char *node_service, const struct member *to)
+static void reaches(const struct member *from, uint32_t nodeid, const struct member *to)
 {
 	struct pollfd listener = { .fd = clu_group_listener(to->group), .events = POLLIN };
 	union clu_address address[CLU_ADDRESSES_MAX];
 	char text[CLU_ADDRESS_TEXT_BYTES];
 	int fd;
 
-	if (!IS_INT(clu_resolve(node[from], node_service, address), 1, "resolve %s", node_service))
+	if (!IS_INT(clu_group_resolve(from->group, nodeid, address), 1, "resolve node %u", nodeid))
 		return;
 	fd = socket(address->any.sa_family, SOCK_STREAM, 0);
 	OK(!connect(fd, &address->any, sizeof(*address)) && poll(&listener, 1, 5000) == 1,
@@ -160,15 +160,13 @@ static void test_one_node(bool is_local)
 	say(&many[0], "b");
 	sees(&many[0], "a;!;", "nothing is delivered after leaving in a callback");
 	sees(&many[1], "+1;", "another group has heard none of it");
-	IS_INT(clu_resolve(node[1], "1:g0", address), -ENOENT, "a group that was left");
-	IS_INT(clu_resolve(node[1], "2:g1", address), -ENOENT, "a node that is no member");
-	IS_INT(clu_resolve(node[1], "g1", address), -EINVAL, "no node");
+	IS_INT(clu_group_resolve(many[1].group, 2, address), -ENOENT, "a node that is no member");
 	clu_group_leave(many[1].group);
 	IS_INT(join(1, "g1", &other), 0, "rejoin at once");
 	sees(&other, "+1;", "a new view");
 	say(&other, "c");
 	sees(&other, "c;", "and messages");
-	reaches(1, is_local ? "this node:g1" : "1:g1", &other);
+	reaches(&other, 1, &other);
 	disconnect_node(1);
 }
 
@@ -184,7 +182,7 @@ static void test_two_nodes(void)
 	sees(&first, "+12;", "together");
 	say(&first, "a");
 	sees(&second, "+12;a;", "the newcomer can resolve the sender");
-	reaches(2, "1:s", &first);
+	reaches(&second, 1, &first);
 
 	usual_port = clu_group_port(second.group);
 	foreign = dup(clu_group_listener(second.group));
@@ -196,7 +194,7 @@ static void test_two_nodes(void)
 	sees(&second, "+12;", "together again");
 	say(&second, "b");
 	sees(&first, "+12;b;", "node 1 has heard from it");
-	reaches(1, "2:s", &second);
+	reaches(&first, 2, &second);
 	say(&second, "!");
 	close(foreign);
 	sees(&first, "!;", "both leave");

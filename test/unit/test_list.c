@@ -39,10 +39,10 @@ int main(void)
 	list_init(&head);
 	OK(list_empty(&head), "a new list is empty");
 	IS_STR(names(&head, text), "", "and has no elements");
+	list_add_tail(&head, &a.link);
 	list_add_tail(&head, &b.link);
 	list_add_tail(&head, &c.link);
-	list_add_head(&head, &a.link);
-	IS_STR(names(&head, text), "abc", "behind and in front");
+	IS_STR(names(&head, text), "abc", "in the order of adding");
 	OK(!list_empty(&head) && !list_empty(&b.link), "neither list nor link is empty");
 	OK(tap_dies(tear, &b.link), "a torn list is found");
 
@@ -52,7 +52,7 @@ int main(void)
 	list_del(&b.link);
 	IS_STR(names(&head, text), "ac", "out twice is out once");
 	list_init(&other);
-	list_add_head(&other, &b.link);
+	list_add_tail(&other, &b.link);
 	IS_STR(names(&other, text), "b", "into another list");
 
 	list_for_each_safe(pos, ahead, &head)
