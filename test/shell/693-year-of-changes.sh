@@ -121,7 +121,7 @@ is_whole() { is_healed vg/guest && check_stock vg; }
 
 # Runs in a node, and prints lines of a name, its value, and by how much that may vary.
 usage_print() {
-	local dir name pid
+	local dir name pid kib
 	for dir in /var/lib/cmirror /run/cmirror /run/lvm /run/lock /run/udev /dev; do
 		# The note of a flagged PV lasts ten minutes.
 		echo "files:$dir $(find "$dir" -xdev ! -type d ! -name 'flagged-*' | wc -l) 2"
@@ -138,7 +138,10 @@ usage_print() {
 		pid=$(pgrep -ox $name || pgrep -of "^clvmd --worker $name")
 		echo "descriptors:$name $(find "/proc/$pid/fd" -type l | wc -l) 4"
 		echo "threads:$name $(find "/proc/$pid/task" -maxdepth 1 | wc -l) 16"
-		echo "kib:$name $(awk '$1 == "RssAnon:" { print $2 }' "/proc/$pid/status") 3072"
+		kib=3072
+		# It allocates up to two reassembly buffers for each node on demand, and keeps them.
+		[ $name != corosync ] || kib=$((kib + 4 * 1028))
+		echo "kib:$name $(awk '$1 == "RssAnon:" { print $2 }' "/proc/$pid/status") $kib"
 	done
 	echo 3 > /proc/sys/vm/drop_caches
 	echo "kib:kernel $(awk '/^(SUnreclaim|VmallocUsed):/ { kib += $2 } END { print kib }' \
