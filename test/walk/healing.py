@@ -101,11 +101,20 @@ def require_clean_metadata(walk):
             raise Unhealed(f'{volume} has the tags {volume.tags}')
 
 
+def expected_warnings(walk):
+    """Of states that the administrator has asked for."""
+    for volume in walk.volumes:
+        if volume.is_plain:
+            yield f'{volume}: plain LVM runs'
+        if walk.deadline_s and volume.is_mirror and volume.log == 'core':
+            yield f"{volume}: the VG's I/O deadline does not apply: it has a core log"
+
+
 async def require_healthy_node(walk, node):
     code, output = await rig.on(node, 'cmirrorctl health')
     findings = [line for line in output.splitlines() if line.startswith(('CRITICAL', 'WARNING'))]
-    handed_over = [f'{volume}: plain LVM runs' for volume in walk.volumes if volume.is_plain]
-    if code and not all(any(text in line for text in handed_over) for line in findings or [output]):
+    expected = list(expected_warnings(walk))
+    if code and not all(any(text in line for text in expected) for line in findings or [output]):
         raise Unhealed(f'n{node}# cmirrorctl health\n{output}')
     names = {volume.name for volume in walk.volumes}
     devices = await ask(node, 'dmsetup info -c --noheadings -o name,suspended')
