@@ -76,7 +76,7 @@ struct leg_latency {
 	u8 score;			/* while it is not 0, every read is timed */
 	u8 long_streak;			/* timed reads in a row that took long */
 	bool is_slow;
-	unsigned long sampled_at, pause;	/* jiffies */
+	unsigned long sampled_at, changed_at, pause;	/* jiffies; changed_at is of is_slow */
 };
 
 struct sector_range {
@@ -274,6 +274,7 @@ void cmk_latency_write_end(struct target_io *io);	/* when no leg has failed it *
 /* Should @leg get this one read in place of @chosen, to be measured again? */
 bool cmk_latency_claim_sample(struct target_leg *leg, const struct target_leg *chosen);
 bool cmk_latency_is_recent(const struct leg_latency *latency);
+bool cmk_latency_is_newly_slow(const struct leg_latency *latency);
 
 /* ---- target_buffer.c ---- */
 int cmk_buffer_limit_init(void);		/* once for the module; 0 or -ENOMEM */

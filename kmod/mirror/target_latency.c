@@ -16,6 +16,7 @@
 #define LONG_STREAK	8
 #define SAMPLE_SHARE	32	/* a reader spends at most one part in so many on a slow leg */
 #define SAMPLE_MAX	(60 * HZ)
+#define CONFIRM_AFTER	(10 * HZ)
 #define WRITE_MARGIN	(HZ / 2)	/* the slower of two healthy arrays has the whole queue */
 #define BACKLOG_MIN	2	/* jiffies; any write can span one tick */
 #define SIZE_SHIFT	8	/* each 128 KiB counts as one more read */
@@ -82,8 +83,10 @@ static void sample_add(struct target_io *io, struct leg_latency *latency, u32 to
 		return;
 	score_update(latency, is_late);
 	/* The history of a leg that has just changed says nothing about it. */
-	if (!recent_us || was_slow != READ_ONCE(latency->is_slow))
+	if (!recent_us || was_slow != READ_ONCE(latency->is_slow)) {
 		recent_us = us;
+		WRITE_ONCE(latency->changed_at, jiffies);
+	}
 	WRITE_ONCE(latency->recent_us, recent_us - recent_us / 8 + us / 8);
 	WRITE_ONCE(latency->long_streak, us > LONG_US ? min_t(u32, streak + 1, LONG_STREAK) : 0);
 	WRITE_ONCE(latency->sampled_at, jiffies);
@@ -158,6 +161,13 @@ bool cmk_latency_claim_sample(struct target_leg *leg, const struct target_leg *c
 	pause = READ_ONCE(latency->pause) + (leg_is_slow(leg) ? 0 : HZ);
 	return jiffies - at > pause && !atomic_read(&leg->reads_pending) &&
 	       cmpxchg(&latency->sampled_at, at, jiffies) == at;
+}
+
+/* On a busy node, one burst of reads can make a healthy leg slow. Only later reads confirm it. */
+bool cmk_latency_is_newly_slow(const struct leg_latency *latency)
+{
+	return READ_ONCE(latency->is_slow) && time_before(READ_ONCE(latency->sampled_at),
+		READ_ONCE(latency->changed_at) + CONFIRM_AFTER);
 }
 
 bool cmk_latency_is_recent(const struct leg_latency *latency)

@@ -190,6 +190,8 @@ static void leg_show(struct seq_file *out, struct target *target, u32 leg_nr)
 	if (cmk_latency_is_recent(&leg->latency))
 		seq_printf(out, " recent_us=%u slow=%d", READ_ONCE(leg->latency.recent_us),
 			   leg_is_slow(leg));
+	if (cmk_latency_is_newly_slow(&leg->latency))
+		seq_puts(out, " newly_slow=1");
 	seq_printf(out, " writes=%llu write_ms=%llu", stats.writes,
 		   jiffies64_to_msecs(stats.write_jiffies));
 	if (READ_ONCE(leg->write_latency.is_slow) && cmk_latency_is_recent(&leg->write_latency))

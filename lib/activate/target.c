@@ -53,6 +53,8 @@ static void word_parse(const char *key, const char *value, struct target_status 
 		leg->is_alive = *value == 'A';
 	else if (!strcmp(key, "slow"))
 		leg->is_slow = number;
+	else if (!strcmp(key, "newly_slow"))
+		leg->is_newly_slow = number;
 	else if (!strcmp(key, "balanced"))
 		status->is_balancing = number;
 	else if (!strcmp(key, "needs_resume"))

@@ -27,6 +27,7 @@ struct target_leg {
 	bool is_alive;		/* its health is 'A' */
 	uint64_t slow_write_us;	/* 0 = its writes are not slow */
 	bool is_slow;		/* reads avoid it */
+	bool is_newly_slow;	/* no later read has confirmed that */
 	uint32_t bad_count;
 	struct target_range bad[TARGET_BAD_RANGES];	/* unreadable, and not yet dealt with */
 };

@@ -7,6 +7,7 @@
 /* The kernel avoids a leg sooner. An array in another site alone should raise no warning. */
 #define SLOW_FACTOR	10u
 #define SLOW_MIN_US	5000u
+#define NEWLY_SLOW_MIN_US 25000u	/* a busy node alone can delay a read by less */
 
 #define SET(field, ...) ((void)snprintf(field, sizeof(field), __VA_ARGS__))
 
@@ -159,6 +160,7 @@ static void slow_advise(const struct report_mirror *mirror, const struct report_
 			struct advice_list *list)
 {
 	uint64_t best_us = UINT64_MAX;
+	uint64_t min_us = leg->is_newly_slow ? NEWLY_SLOW_MIN_US : SLOW_MIN_US;
 	struct advice *advice;
 	bool has_slow_reads;
 
@@ -166,7 +168,7 @@ static void slow_advise(const struct report_mirror *mirror, const struct report_
 		if (mirror->leg[i].condition == LEG_CURRENT &&
 		    mirror->leg[i].recent_read_us < best_us)
 			best_us = mirror->leg[i].recent_read_us;
-	has_slow_reads = leg->is_slow && leg->recent_read_us >= SLOW_MIN_US &&
+	has_slow_reads = leg->is_slow && leg->recent_read_us >= min_us &&
 			 leg->recent_read_us / SLOW_FACTOR >= best_us;
 	if (!has_slow_reads && !leg->slow_write_us)
 		return;

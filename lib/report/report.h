@@ -147,6 +147,7 @@ struct report_leg {
 	uint64_t slow_write_us;		/* 0 = its writes keep up with those of the others */
 	bool has_deadline;		/* set only for a failed one */
 	bool is_slow;			/* compared with another leg, so that reads avoid it */
+	bool is_newly_slow;		/* no later read has confirmed that */
 };
 
 /* Counters of this node. They begin anew with the device (io) or with cmirrord (the others). */

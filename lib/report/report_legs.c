@@ -167,6 +167,7 @@ static void leg_counts_read(struct report_mirror *mirror, struct dm_hash_table *
 		to->has_deadline = !from->is_alive &&
 				   guard_deadline_of(makedev(to->major, to->minor), 0);
 		to->is_slow = from->is_slow;
+		to->is_newly_slow = from->is_newly_slow;
 		to->timed_reads = from->timed_reads;
 		to->timed_read_us = from->timed_ns / 1000;
 	}

@@ -18,6 +18,8 @@ reads_of() {
 is_shared() { [ "$(reads_of "$1" randread)" -gt 250 ]; }
 is_avoided() { [ "$(reads_of "$1" "$2")" -lt 20 ]; }
 is_trusted() { is_shared "$1" && [ "$(leg "$1" slow)" = false ]; }
+# verdict_is PATTERN: what the module says of leg 0 after further reads.
+verdict_is() { reads_of 0 randread > /dev/null && on 1 cat /proc/cmirror | has " leg=0 .* $1"; }
 
 outage_mirror 32M
 names=(a b)
@@ -36,6 +38,14 @@ for pattern in read randread; do
 		on 1 cmirrorctl health
 	done
 done
+
+echo "== only later reads confirm that a leg is slow"
+wait_for 30 "a leg that is not slow" is_trusted 0
+array_target a "delay /dev/ubda $array_offset 40" 1
+on 1 'fio --name=r --filename=/dev/vg/data --rw=randread --direct=1 --number_ios=200 > /dev/null
+	cat /proc/cmirror' | has ' leg=0 .* slow=1 newly_slow=1 '
+wait_for 30 "the confirmation" verdict_is 'slow=1 writes='
+array_restore a 1
 
 echo "== reads that take less than the writes of both legs are no fault of their leg"
 # A busy machine can make a leg slow by a margin too small for a warning.

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/report/advice.h"
 #include "test/lib/tap.h"
 #include "tools/ctl/ctl_check.h"
 #include "tools/ctl/ctl_cluster.h"
@@ -212,6 +213,27 @@ static void test_alert_rules(void)
 	OK(count >= 9 && !fclose(rules), "the alert rules use only those metrics");
 }
 
+static bool warns_of_reads(uint64_t read_us, bool is_newly_slow)
+{
+	struct report_mirror *mirror = given("");
+	struct advice_list list;
+
+	mirror->leg[0].is_slow = true;
+	mirror->leg[0].is_newly_slow = is_newly_slow;
+	mirror->leg[0].recent_read_us = read_us;
+	mirror->leg[1].recent_read_us = 100;
+	advice_collect(&report, mirror, &list);
+	return list.count == 1 && list.at[0].id == FINDING_LEG_SLOW;
+}
+
+static void test_slow_leg(void)
+{
+	OK(!warns_of_reads(4000, false), "a leg that reads in 4 ms is no problem");
+	OK(warns_of_reads(6000, false), "6 ms are, if they last");
+	OK(!warns_of_reads(6000, true), "but not for a moment");
+	OK(warns_of_reads(40000, true), "40 ms are at once");
+}
+
 int main(void)
 {
 	CM_ASSERT(!setenv("TZ", "UTC", 1));
@@ -219,6 +241,7 @@ int main(void)
 	test_failed_leg();
 	test_compared_legs();
 	test_obstacles();
+	test_slow_leg();
 	test_alert_rules();
 	report_free(&report);
 	return tap_done();

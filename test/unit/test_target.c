@@ -39,7 +39,7 @@ static void test_status(void)
 {
 	char text[] = "253:4 leg=0 reads=99 bad=1+1\n253:4 leg=1\n253:4 leg=2\n"
 		      "253:4 leg=0 policy=writemostly balanced=1 reads=7 later=1 word rewrites=2\n"
-		      "253:4 leg=1 read_errors=3 bad=8589934592+8 bad=16+24\n"
+		      "253:4 leg=1 newly_slow=1 read_errors=3 bad=8589934592+8 bad=16+24\n"
 		      "253:41 leg=0 reads=5\n";
 	FILE *file = fmemopen(text, strlen(text), "r");
 	struct target_status status;
@@ -50,6 +50,7 @@ static void test_status(void)
 	IS_U64(status.leg_count, 2, "the newer of two tables, and no other device");
 	OK(status.is_balancing && status.leg[0].policy == READ_WRITEMOSTLY, "policy");
 	OK(status.leg[0].reads == 7 && status.leg[0].rewrites == 2, "counts around unknown words");
+	OK(!status.leg[0].is_newly_slow && status.leg[1].is_newly_slow, "newly slow");
 	OK(!status.leg[0].bad_count && status.leg[1].bad_count == 2, "bad ranges");
 	IS_U64(status.leg[1].bad[0].start_sect, 1ull << 33, "beyond 32 bits");
 	IS_U64(status.leg[1].bad[1].len_sect, 24, "length");
