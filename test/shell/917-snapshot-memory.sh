@@ -29,6 +29,10 @@ on 2 "mount -t ramfs none /mnt &&
 	head -c \$(awk '/MemAvailable/ { print \$2 - 70000 }' /proc/meminfo)K /dev/zero > /mnt/used"
 check_refusal 1 'n2: snapshots would lock 101 MiB' lvcreate -s -L40G -n snap vg/data /dev/mapper/b
 check_gone vg/snap
+on 1 cmirrorctl policy vg --mirrors 1 > /dev/null
+said=$(on 1 lvcreate -s -L40G -n snap vg/data 2>&1) && die "the policy has changed the verdict"
+[[ $said == *'would lock'* && $said != *'is not mirrored'* ]] || die "the refusal says: $said"
+on 1 cmirrorctl policy vg --mirrors 0 > /dev/null
 on 1 lvcreate -qq -s -L40G -c512k -n snap vg/data /dev/mapper/b
 on 1 lvremove -qq -y vg/snap
 on 2 umount /mnt

@@ -119,6 +119,7 @@ static int mirrored_prepare(const struct work *w, const char *name, char **text,
 {
 	static const struct lv_word due[] = { { "tags", POLICY_TAG_DUE, true }, { 0 } };
 	struct vg_model *model = vg_model_parse(*text, w->vg, err);
+	struct cm_errmsg reason;
 	char *mirrored = NULL;
 	int r = model ? mirror_try(w, name, model, &mirrored, err) : -EBADMSG;
 
@@ -131,12 +132,15 @@ static int mirrored_prepare(const struct work *w, const char *name, char **text,
 	cm_err_wrap(err, "cannot mirror %s/%s", w->vg, name);
 	if (w->change.needs_log_copies)
 		return r;
-	work_say("line " POLICY_SNAPSHOT_WARNING " Reason: %s.", err->text);
+	reason = *err;
 	if (r == -EHOSTDOWN && !mir_edit_lv_words(*text, w->vg, name, due, &mirrored, err)) {
 		free(*text);
 		*text = mirrored;
 	}
-	return store_prepare(w, name, *text, "", err);
+	r = store_prepare(w, name, *text, "", err);
+	if (!r)
+		work_say("line " POLICY_SNAPSHOT_WARNING " Reason: %s.", reason.text);
+	return r;
 }
 
 static const char *store_find(const struct work *w, struct cm_errmsg *err)
