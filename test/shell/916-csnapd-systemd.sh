@@ -16,6 +16,8 @@ becomes_standby() { wait_for 60 "a standby on node $1" value_is "$1" 1 role stan
 
 mirror data 16M --nosync
 on 1 lvcreate -s -n s1 -L 20M vg/data
+# Each snapshot makes corosync larger, and so a likelier victim.
+on_all 'grep -x -e -1000 /proc/$(pgrep -ox corosync)/oom_score_adj'
 before=$(checksum 1)
 server=$(value 1 1 server)
 other=$((3 - server))
