@@ -172,6 +172,8 @@ int mir_any_from_tree(const struct dm_config_tree *tree, const char *vg_name, co
 const char *mir_name_in_tree(const struct dm_config_tree *tree, const char *vg_name,
 			     const char *lv_uuid);
 
+/* With its snapshots, as LVM applies read_only_volume_list. */
+void mir_set_read_only(struct mir *mir);
 /* By its LV name or its dm uuid; NULL if @mir has no such snapshot. */
 const struct mir_snapshot *mir_snapshot_find(const struct mir *mir, const char *name_or_uuid);
 

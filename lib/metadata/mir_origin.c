@@ -139,6 +139,13 @@ int mir_src_snapshots(struct mir_src *src, struct mir *mir)
 	return r;
 }
 
+void mir_set_read_only(struct mir *mir)
+{
+	mir->is_read_only = true;
+	for (uint32_t i = 0; i < mir->snapshot_count; i++)
+		mir->snapshot[i].is_read_only = true;
+}
+
 const struct mir_snapshot *mir_snapshot_find(const struct mir *mir, const char *name_or_uuid)
 {
 	for (uint32_t i = 0; i < mir->snapshot_count; i++)

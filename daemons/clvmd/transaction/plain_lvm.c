@@ -192,6 +192,8 @@ static int swap_prepare(struct work *w, struct cm_errmsg *err)
 		return refuse(w, "is being merged or moved: close and deactivate it first", err);
 	if (swap.live.leg_count != w->mir->leg_count || info.is_suspended || !info.has_live_table)
 		return refuse(w, "is not running here as its metadata describes it", err);
+	if (info.is_read_only && !w->mir->is_read_only)
+		mir_set_read_only(w->mir);
 	w->mir->is_read_only = info.is_read_only;
 	act_init(&swap.act, w->mir);
 	r = mir_check_complete(w->mir, err);

@@ -94,7 +94,8 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 		(void)snprintf(change.vg_lock_args, sizeof(change.vg_lock_args), "%s",
 			       w->mir->vg_lock_args);
 	change.is_read_only = info.is_read_only && !w->mir->is_read_only;
-	w->mir->is_read_only |= change.is_read_only;
+	if (change.is_read_only)
+		mir_set_read_only(w->mir);
 	if (!w->is_auto)
 		work_disks_note(w);
 	work_limits_report(w, info.dev);
@@ -178,7 +179,8 @@ static int try_resume(struct work *w, uint64_t synced_until_ms, bool by_lvm, str
 	if (!seqno)	/* the leader may have died between its commit and its flush */
 		timed_flush(w->pvs);
 	w->mir->is_synced = cm_clock_ms() < synced_until_ms;
-	w->mir->is_read_only |= change.is_read_only;
+	if (change.is_read_only)
+		mir_set_read_only(w->mir);
 	r = change.kind->change->resume(&change.t, err);
 	if (!r)
 		fs_thaw(w->dm_uuid);

@@ -97,7 +97,8 @@ static int check_lists(struct work *w, const struct mir *mir, struct cm_errmsg *
 		return r;
 	up.is_skipped = !autoact_allows(&lists, AUTOACT_LIST, mir, err) ||
 			(w->is_auto && !autoact_allows(&lists, AUTOACT_AUTO_LIST, mir, err));
-	w->mir->is_read_only |= autoact_is_read_only(&lists, mir);
+	if (autoact_is_read_only(&lists, mir))
+		mir_set_read_only(w->mir);
 	autoact_free(&lists);
 	return 0;
 }
@@ -381,9 +382,9 @@ static int find_mirror(struct work *w, struct cm_errmsg *err)
 			    "%s there, or leave it out by activating with -aly", w->vg);
 	if (!r)
 		r = check_metadata(w, up.mir, err);
-	if (!r && w->access)
-		w->mir->is_read_only |= !strcmp(w->access, "ro");
-	else if (!r)
+	if (!r && w->access && !strcmp(w->access, "ro"))
+		mir_set_read_only(w->mir);
+	if (!r && !w->access)
 		r = check_lists(w, up.mir, err);
 	if (!r && !up.is_skipped && w->is_auto && !up.mir->may_autoactivate) {
 		up.is_skipped = true;
