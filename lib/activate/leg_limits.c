@@ -7,11 +7,11 @@
 #include <stdio.h>
 #include <sys/ioctl.h>
 #include <sys/param.h>
-#include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "lib/device/block_stack.h"
+#include "lib/device/pv_sectors.h"
 #include "lib/format/sector_record.h"
 
 struct pv_sector {
@@ -24,23 +24,20 @@ static bool is_missing(const struct act *act, uint32_t index)
 	return act->missing & (1U << index);
 }
 
-static uint32_t device_sector_bytes(const char *path)
+static uint32_t area_sector_bytes(const struct mir_area *area, const uint8_t *record)
 {
-	struct stat st;
-
-	if (stat(path, &st))
-		return 0;
-	return queue_sector_bytes((struct mir_dev){ major(st.st_rdev), minor(st.st_rdev) });
+	if (record)
+		return sector_record_decode(record, area->pv_uuid);
+	return pv_sectors_read(area->pv_device) ?: pv_sectors_recall(area->pv_uuid);
 }
 
-/* Raises @largest to the PVs of @leg: by the sector @record, or with NULL by their devices. */
+/* Raises @largest to the PVs of @leg: by the sector @record, or with NULL as this node saw them. */
 static void leg_scan(const struct mir_sub *leg, const uint8_t *record, struct pv_sector *largest)
 {
 	for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++) {
 		for (uint32_t i = 0; i < seg->area_count; i++) {
 			const struct mir_area *area = &seg->area[i];
-			uint32_t bytes = record ? sector_record_decode(record, area->pv_uuid) :
-						  device_sector_bytes(area->pv_device);
+			uint32_t bytes = area_sector_bytes(area, record);
 
 			if (bytes > largest->bytes)
 				*largest = (struct pv_sector){ area->pv_uuid, bytes };
@@ -78,8 +75,8 @@ uint32_t leg_limits_sector_bytes(const struct act *act)
 	uint32_t smallest = UINT32_MAX;
 
 	for (uint32_t i = 0; i < mir_real_leg_count(mir); i++) {
+		leg_scan(&mir->leg[i], NULL, &largest);
 		if (!is_missing(act, i)) {
-			leg_scan(&mir->leg[i], NULL, &largest);
 			smallest = MIN(smallest, queue_sector_bytes(act->devs.leg[i]));
 			continue;
 		}

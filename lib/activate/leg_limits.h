@@ -14,7 +14,7 @@
 
 /*
  * The sector size of the complete mirror, whose sub-LVs are up. If the legs differ, it is recorded
- * in the log; if one is missing, it is looked up there.
+ * in the log; if one is missing, it is looked up there and in pv_sectors.h.
  */
 uint32_t leg_limits_sector_bytes(const struct act *act);
 /* Does a leg have a write cache, or might a missing one? */

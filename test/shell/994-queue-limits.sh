@@ -106,5 +106,20 @@ sector_is data 512
 sector_is snap 512
 data_is snap degraded 1
 on 1 lvremove -qq -ff vg/data
+
+echo "== a mirror that is created without the array with the larger sectors"
+on 1 "lvcreate -qq -y -asy -L4M -n small vg $b && pvchange -qq -xn -S 'pv_name!=$b&&pv_name!=$c'"
+array_fail c
+on 1 lvcreate -qq -y -m1 -aey -L4M -n data vg
+sector_is data 4096
+if on 1 test -d /sys/module/dm_log_cmirror; then
+	check_refusal 1 '4096-byte sectors' lvcreate -s -m1 -l1 -n snap vg/small
+fi
+array_restore c
+legs_wait 'current current'
+restart data
+sector_is data 4096
+wait_for 60 "clean metadata" metadata_is_clean
+on 1 lvremove -qq -ff vg/data vg/small
 on 1 losetup | fails has memfd
 arrays_remove

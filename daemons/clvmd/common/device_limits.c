@@ -47,6 +47,8 @@ static bool entry_next(const char **list, struct entry *e)
 static bool entry_refuses(const struct entry *e, const struct device_use *use,
 			  struct cm_errmsg *err)
 {
+	if (use->is_deferred && strcmp(e->kind, "sector") != 0)
+		return false;
 	if (!strcmp(e->kind, "size") && e->value < use->end_sect)
 		cm_err_set(err, "%s: %s has %" PRIu64 " sectors there, but the change needs %"
 			   PRIu64 ". Rescan the device on that node (with multipath, also run "
@@ -55,7 +57,8 @@ static bool entry_refuses(const struct entry *e, const struct device_use *use,
 	else if (!strcmp(e->kind, "sector") && !use->is_log)
 		cm_err_set(err, "%s: %s has %" PRIu64 "-byte sectors, which would increase the "
 			   "sector size of the active LV and make smaller I/O fail. Name PVs that "
-			   "have the sector size of the LV", e->node, e->path, e->value);
+			   "have the sector size of the LV", e->node,
+			   *e->path == '/' ? e->path : e->pv_uuid, e->value);
 	else if (!strcmp(e->kind, "cache") && e->value && !use->is_log && !use->is_store)
 		cm_err_set(err, "%s: %s has a write cache, and a map on top of the LV would drop "
 			   "its flushes. Close that map first, or turn the cache off", e->node,

@@ -32,6 +32,7 @@ struct device_use {
 	uint64_t end_sect;	/* the end of the extents to be mapped */
 	bool is_log;		/* the block size of the log does not affect the LV's */
 	bool is_store;		/* of a new snapshot */
+	bool is_deferred;	/* until the PV returns, so only its sector size matters */
 };
 
 /* Append an entry, unless another node has reported the same. Returns false if @list is full. */

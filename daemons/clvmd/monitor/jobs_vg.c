@@ -20,6 +20,7 @@
 #include "lib/activate/target.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/pv_links.h"
+#include "lib/device/pv_sectors.h"
 #include "lib/metadata/discards.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/metadata_search.h"
@@ -400,6 +401,9 @@ int job_metadata(struct job_run *run)
 	if (copies_add_all(&view.copies, vg))
 		return -ENOMEM;
 	(void)metadata_view_refresh(&view);
+	for (uint32_t i = 0; i < view.copies.count; i++)
+		if (!view.copies.copy[i].is_missing)
+			pv_sectors_remember(view.copies.copy[i].uuid, view.copies.copy[i].path);
 	fact.copies.newest_stamp = view.newest ? view.newest->stamp : 0;
 	fact.copies.are_in_doubt = !view.newest || view.has_other_pvs || view.fork ||
 				   alarm_find_in_vg(ALARM_DUPLICATE_PV, vg->name, &alarm) ||

@@ -20,6 +20,7 @@
 #include "lib/daemon/file_lock.h"
 #include "lib/daemon/scrub_store.h"
 #include "lib/device/pv_binding.h"
+#include "lib/device/pv_sectors.h"
 #include "lib/locking/lvmlockd.h"
 
 #define YOUNG_S		30
@@ -211,6 +212,7 @@ static const struct kind kinds[] = {
 	KIND(CM_STATE_DIR "/pv-*", pv),
 	KIND(PV_BINDING_DIR "/pv-*", pv),
 	KIND(CM_RUN_DIR "/pv-links/*", pv),
+	KIND(PV_SECTORS_FILE_PREFIX "*", pv_uuid),
 	KIND(CM_RUN_DIR "/flushes.*", pv_uuid),
 	KIND(INVENTORY_DIR "/*.check", pv_uuid),
 

@@ -17,6 +17,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
 #include "lib/device/dmdev.h"
+#include "lib/device/pv_sectors.h"
 #include "lib/device/queue_limits.h"
 #include "lib/lvm/lvm_here.h"
 
@@ -90,6 +91,8 @@ void work_limits_report(const struct work *w, struct mir_dev lv)
 		struct stat st;
 
 		if (*pv->path != '/' || stat(pv->path, &st)) {
+			if (pv_sectors_recall(pv->uuid) > own.sector_bytes)
+				entry_say("sector", pv, pv_sectors_recall(pv->uuid));
 			entry_say("missing", pv, 0);
 			continue;
 		}
@@ -143,6 +146,19 @@ static int sub_check(const struct work *w, const struct mir_sub *sub, struct dev
 	return r;
 }
 
+static int store_subs_check(const struct work *w, const struct mir_snapshot *snapshot,
+			    struct cm_errmsg *err)
+{
+	struct device_use use = { .is_store = true };
+	int r = 0;
+
+	for_each_store_sub(sub, snapshot) {
+		use.is_deferred = snapshot->mirror && !mir_sub_is_complete(sub);
+		r = r ?: sub_check(w, sub, use, err);
+	}
+	return r;
+}
+
 int work_limits_check_store(const struct work *w, uint32_t chunk_sect, uint64_t store_sect,
 			    struct cm_errmsg *err)
 {
@@ -158,10 +174,8 @@ int work_limits_check(const struct work *w, const struct mir *next, struct cm_er
 		r = sub_check(w, mir_sub_at(next, i),
 			      (struct device_use){ .is_log = i >= next->leg_count }, err);
 	for (uint32_t i = 0; !r && i < next->snapshot_count; i++)
-		for_each_store_sub(sub, &next->snapshot[i])
-			if (!r && !mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid) &&
-			    (!next->snapshot[i].mirror || mir_sub_is_complete(sub)))
-				r = sub_check(w, sub, (struct device_use){ .is_store = true }, err);
+		if (!mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid))
+			r = store_subs_check(w, &next->snapshot[i], err);
 	for (uint32_t i = 0; !r && i < next->snapshot_count; i++)
 		if (!mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid))
 			r = work_limits_check_store(w, next->snapshot[i].chunk_sect,
