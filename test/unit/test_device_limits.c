@@ -23,19 +23,23 @@ static void limits(void)
 		struct device_use use;
 		const char *refusal;
 	} cases[] = {
-		{ { "A", "/dev/x", 100, false, false }, NULL },
-		{ { "A", "/dev/x", 101, true, false }, "node 2: /dev/a has 100 sectors" },
-		{ { "B", "/dev/x", 1, false, false }, "node 2: /dev/b has 4096-byte" },
-		{ { "B", "/dev/x", 1, true, false }, NULL },
-		{ { "C", "/dev/x", 1, true, false }, "node 2: /dev/c is read-only" },
-		{ { "H", "/dev/x", 1, true, false }, "node 2: /dev/h is in use there" },
-		{ { "D", "/dev/x", 1, false, false }, "node 2 does not see the disk /dev/x" },
-		{ { "E", "/dev/x", 1, false, false }, NULL },
-		{ { "F", "/dev/x", 1, false, false }, "node 2: /dev/f has a write cache" },
-		{ { "F", "/dev/x", 1, true, false }, NULL },
-		{ { "G", "/dev/x", 1, false, false }, "a map on top of the LV would drop" },
-		{ { "G", "/dev/x", 1, true, false }, NULL },
-		{ { "G", "/dev/x", 1, false, true }, NULL },
+		{ { "A", "/dev/x", .end_sect = 100 }, NULL },
+		{ { "A", "/dev/x", .end_sect = 101, .is_log = true },
+		  "node 2: /dev/a has 100 sectors" },
+		{ { "B", "/dev/x", .end_sect = 1 }, "node 2: /dev/b has 4096-byte" },
+		{ { "B", "/dev/x", .is_deferred = true }, "node 2: /dev/b has 4096-byte" },
+		{ { "D", "/dev/x", .is_deferred = true }, NULL },
+		{ { "B", "/dev/x", .end_sect = 1, .is_log = true }, NULL },
+		{ { "C", "/dev/x", .end_sect = 1, .is_log = true }, "node 2: /dev/c is read-only" },
+		{ { "H", "/dev/x", .end_sect = 1, .is_log = true },
+		  "node 2: /dev/h is in use there" },
+		{ { "D", "/dev/x", .end_sect = 1 }, "node 2 does not see the disk /dev/x" },
+		{ { "E", "/dev/x", .end_sect = 1 }, NULL },
+		{ { "F", "/dev/x", .end_sect = 1 }, "node 2: /dev/f has a write cache" },
+		{ { "F", "/dev/x", .end_sect = 1, .is_log = true }, NULL },
+		{ { "G", "/dev/x", .end_sect = 1 }, "a map on top of the LV would drop" },
+		{ { "G", "/dev/x", .end_sect = 1, .is_log = true }, NULL },
+		{ { "G", "/dev/x", .end_sect = 1, .is_store = true }, NULL },
 	};
 	static char list[DEVICE_LIMITS_BYTES];
 	struct cm_errmsg err;
