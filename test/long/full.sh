@@ -12,6 +12,8 @@ unset T S CM_{ACTIVITIES,CASES,CELLS,FAULTS,FINDINGS,FORMS,MIRRORS,PARTS,PHASES,
 
 export CM_CLIENT=sample CM_KILLS=1 CM_STEPS=30 CM_DEAF_S=120 CM_SEED=${CM_SEED:-1}
 export CM_SCALE_MIRRORS=100 CM_SETS=3
+# Long tests wait much: two rigs for each processor would leave a quarter of the time idle.
+export CM_RIGS=${CM_RIGS:-$(($(nproc) < 3 ? 3 * $(nproc) : 8))}
 echo "# to repeat one script:" \
 	"CM_KERNEL=${CM_KERNEL-} CM_CLIENT=sample CM_KILLS=$CM_KILLS CM_SEED=$CM_SEED" \
 	"CM_STEPS=$CM_STEPS CM_DEAF_S=$CM_DEAF_S CM_SCALE_MIRRORS=$CM_SCALE_MIRRORS" \
