@@ -10,8 +10,8 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "lib/activate/pv_sectors.h"
 #include "lib/device/block_stack.h"
-#include "lib/device/pv_sectors.h"
 #include "lib/format/sector_record.h"
 
 struct pv_sector {

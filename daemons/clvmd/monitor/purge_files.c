@@ -17,10 +17,10 @@
 
 #include "daemons/clvmd/monitor/purge.h"
 #include "lib/activate/former_mirror.h"
+#include "lib/activate/pv_sectors.h"
 #include "lib/daemon/file_lock.h"
 #include "lib/daemon/scrub_store.h"
 #include "lib/device/pv_binding.h"
-#include "lib/device/pv_sectors.h"
 #include "lib/locking/lvmlockd.h"
 
 #define YOUNG_S		30

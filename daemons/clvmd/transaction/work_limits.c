@@ -13,11 +13,11 @@
 #include "daemons/clvmd/common/device_limits.h"
 #include "daemons/clvmd/common/store_memory.h"
 #include "lib/activate/local_store.h"
+#include "lib/activate/pv_sectors.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
 #include "lib/device/dmdev.h"
-#include "lib/device/pv_sectors.h"
 #include "lib/device/queue_limits.h"
 #include "lib/lvm/lvm_here.h"
 

@@ -5,8 +5,8 @@
  * A leg can be allocated on a missing PV, and the mirror must have that PV's sector size from its
  * start. LVM's metadata does not record it. Only sizes above 512 bytes take a file.
  */
-#ifndef CM_DEVICE_PV_SECTORS_H
-#define CM_DEVICE_PV_SECTORS_H
+#ifndef CM_ACTIVATE_PV_SECTORS_H
+#define CM_ACTIVATE_PV_SECTORS_H
 
 #include <stdint.h>
 

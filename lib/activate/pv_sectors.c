@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "lib/device/pv_sectors.h"
+#include "lib/activate/pv_sectors.h"
 
 #include <stdio.h>
 #include <stdlib.h>
