@@ -6,7 +6,7 @@
 
 ok 'installed' dpkg -i "$(deb cmirror)" "$(deb cmirror-tests)"
 ok 'the sources are gone' umount --lazy /mnt/src
-like 'it has tests' "$(cmirror-test -n)" '/201-create.sh$'
+like 'it has tests' "$(cmirror-test -a -n)" '/201-create.sh$'
 is 'and all that they read' "$(cd /usr/share/cmirror &&
 	grep -rhoP '(\$RIG_SRC|/src)/\Ktest/[\w./-]*\w' test/shell | sort -u |
 	xargs ls 2>&1 > /dev/null)" ''
