@@ -119,6 +119,22 @@ bool autoact_is_read_only(const struct autoact_lists *lists, const struct mir *m
 	return is_it;
 }
 
+int autoact_made_read_only(const struct mir *mir, bool *is_listed, struct cm_errmsg *err)
+{
+	struct autoact_lists lists;
+	int r;
+
+	*is_listed = !mir->is_read_only;
+	if (*is_listed)
+		return 0;
+	r = autoact_read(&lists, err);
+	if (r)
+		return r;
+	*is_listed = autoact_is_read_only(&lists, mir);
+	autoact_free(&lists);
+	return 0;
+}
+
 bool autoact_allows(const struct autoact_lists *lists, const char *key, const struct mir *mir,
 		    struct cm_errmsg *err)
 {

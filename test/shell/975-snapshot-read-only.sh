@@ -25,5 +25,11 @@ fails on 2 dd if=/dev/zero of=/dev/vg/two bs=4k count=1 oflag=direct
 word_fill data new 8
 for lv in one two; do word_check vg/$lv old 8 2; done
 
+# The device alone does not show that the list applies, if the metadata is read-only too.
+on 1 'lvchange -qq -an vg/data && lvchange -qq -pr vg/data && lvchange -qq -ay vg/data'
+on 1 lvcreate -qq -s -L12M -n three vg/data
+access_is 1 '1 0 0 0' data one two three
+access_is 2 '1 1 1 1' data one two three
+
 on 2 cp /tmp/lvm.conf /etc/lvm/
-on 1 lvremove -qq -y vg/one vg/two
+on 1 lvremove -qq -y vg/one vg/two vg/three

@@ -11,6 +11,7 @@
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "lib/activate/activate.h"
+#include "lib/activate/autoact.h"
 #include "lib/activate/leftover.h"
 #include "lib/activate/log_init.h"
 #include "lib/daemon/alarm.h"
@@ -179,12 +180,15 @@ static bool merge_has_started(const struct mir *mir)
 static int swap_prepare(struct work *w, struct cm_errmsg *err)
 {
 	struct dmdev_info info;
+	bool is_listed = false;
 	int r = work_read_mir(w, err);
 
 	if (!r)
 		r = work_lock(w, err);
 	if (!r)
 		r = act_probe(w->dm_uuid, &info, &swap.live, err);
+	if (!r && info.is_read_only)
+		r = autoact_made_read_only(w->mir, &is_listed, err);
 	if (r)
 		return r;
 	swap.device = data_device_of(w->dm_uuid);
@@ -192,7 +196,7 @@ static int swap_prepare(struct work *w, struct cm_errmsg *err)
 		return refuse(w, "is being merged or moved: close and deactivate it first", err);
 	if (swap.live.leg_count != w->mir->leg_count || info.is_suspended || !info.has_live_table)
 		return refuse(w, "is not running here as its metadata describes it", err);
-	if (info.is_read_only && !w->mir->is_read_only)
+	if (is_listed)
 		mir_set_read_only(w->mir);
 	w->mir->is_read_only = info.is_read_only;
 	act_init(&swap.act, w->mir);

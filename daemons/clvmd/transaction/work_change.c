@@ -27,6 +27,7 @@
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/transaction/work_limits.h"
+#include "lib/activate/autoact.h"
 #include "lib/activate/data_device.h"
 #include "lib/locking/lvmlockd.h"
 
@@ -39,7 +40,7 @@ static struct {
 	const struct lv_kind *kind;
 	struct transaction t;
 	bool is_active;
-	bool is_read_only;		/* by lvm.conf here, not by the metadata */
+	bool is_read_only;		/* by lvm.conf here */
 	uint32_t by_lvm_count;		/* how often lvm has read the metadata since the suspend */
 	char vg_lock_args[128];		/* "": the VG has no locks */
 } change;
@@ -88,12 +89,13 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 		work_disks_only(w, true);
 	if (!r)
 		r = work_read_any(w, false, err);
+	if (!r && info.is_read_only)
+		r = autoact_made_read_only(w->mir, &change.is_read_only, err);
 	if (r)
 		return r;
 	if (strcmp(w->mir->lock_type, "none"))
 		(void)snprintf(change.vg_lock_args, sizeof(change.vg_lock_args), "%s",
 			       w->mir->vg_lock_args);
-	change.is_read_only = info.is_read_only && !w->mir->is_read_only;
 	if (change.is_read_only)
 		mir_set_read_only(w->mir);
 	if (!w->is_auto)
