@@ -87,6 +87,8 @@ static void sample_add(struct target_io *io, struct leg_latency *latency, u32 to
 		recent_us = us;
 		WRITE_ONCE(latency->changed_at, jiffies);
 	}
+	WRITE_ONCE(latency->is_confirmed,
+		   jiffies - READ_ONCE(latency->changed_at) >= CONFIRM_AFTER);
 	WRITE_ONCE(latency->recent_us, recent_us - recent_us / 8 + us / 8);
 	WRITE_ONCE(latency->long_streak, us > LONG_US ? min_t(u32, streak + 1, LONG_STREAK) : 0);
 	WRITE_ONCE(latency->sampled_at, jiffies);
@@ -166,8 +168,7 @@ bool cmk_latency_claim_sample(struct target_leg *leg, const struct target_leg *c
 /* On a busy node, one burst of reads can make a healthy leg slow. Only later reads confirm it. */
 bool cmk_latency_is_newly_slow(const struct leg_latency *latency)
 {
-	return READ_ONCE(latency->is_slow) && time_before(READ_ONCE(latency->sampled_at),
-		READ_ONCE(latency->changed_at) + CONFIRM_AFTER);
+	return READ_ONCE(latency->is_slow) && !READ_ONCE(latency->is_confirmed);
 }
 
 bool cmk_latency_is_recent(const struct leg_latency *latency)
