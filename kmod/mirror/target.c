@@ -129,6 +129,7 @@ static int workers_create(struct target *target)
 {
 	target->ti->error = "Cannot start the workers";
 	INIT_WORK(&target->event_work, event_work);
+	cmk_throttle_init(&target->throttle);
 	cmk_writes_init(target);
 	cmk_reads_init(target);
 	cmk_stable_init(target);
@@ -271,8 +272,9 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 		io->start_jiffies = jiffies;
 		bio->bi_opf &= ~REQ_RAHEAD;
 	}
+	io->bucket = io->fails_fast ? NULL : cmk_throttle_enter(&io->target->throttle, bio);
 	if (unlikely(bio_op(bio) == REQ_OP_DISCARD) && !cmk_discard_accept(io)) {
-		bio_endio(bio);
+		target_io_end(io, BLK_STS_OK);
 		return DM_MAPIO_SUBMITTED;
 	}
 	regions_set(io);

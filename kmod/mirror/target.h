@@ -31,6 +31,7 @@
 #include "mirror/copier.h"
 #include "compat/block.h"
 #include "shared/csnap_mirror.h"
+#include "shared/throttle.h"
 
 #define WRITE_REGIONS_MAX	64	/* bounds the time under a lock, and resync waits */
 #define WRITE_SECT_MAX		8192	/* of a write with data, which may have to be copied */
@@ -159,6 +160,7 @@ struct target {
 	struct workqueue_struct *wq;
 	struct target_leg leg[TARGET_LEGS_MAX];
 
+	struct throttle throttle;
 	enum suspend_kind suspend;
 	struct target_queue marking;	/* writes whose dirty bits are not on disk yet */
 	struct target_queue held;	/* writes that wait for a resync, the cluster or a table */
@@ -201,6 +203,7 @@ struct target_io {
 	struct target *target;
 	struct bio *bio;
 	struct write_buffer *buffer;	/* in place of the data of @bio, or NULL */
+	struct throttle_bucket *bucket;
 	struct cmk_write write;		/* its regions, of a read too */
 	atomic_t pending;
 	unsigned long failed_legs;
@@ -410,6 +413,7 @@ static inline void target_io_end(struct target_io *io, blk_status_t status)
 {
 	if (io->buffer)
 		cmk_buffer_release(io);
+	cmk_throttle_leave(&io->target->throttle, io->bucket);
 	if (unlikely(io->is_from_server) && status == BLK_STS_IOERR)
 		status = BLK_STS_TRANSPORT;
 	else if (unlikely(io->is_from_server) && status == BLK_STS_DM_REQUEUE)

@@ -12,6 +12,7 @@
 
 #include "compat/workqueue.h"
 #include "shared/csnap_mirror.h"
+#include "shared/throttle.h"
 #include "uapi/csnap_ioctl.h"
 #include "uapi/csnap_wire.h"
 
@@ -136,6 +137,7 @@ struct csnap_bio {
 	struct list_head link;
 	struct csnap_target *target;
 	struct bio *bio;
+	struct throttle_bucket *bucket;	/* until the first answer */
 	atomic_t pending;
 	bool was_cancelled;
 };
@@ -153,6 +155,7 @@ struct csnap_target {
 	bool is_aborted;
 	struct list_head link;
 	struct bio_set bios;
+	struct throttle throttle;
 
 	spinlock_t lock;		/* for @ready */
 	struct list_head ready;
@@ -174,6 +177,8 @@ int csnap_target_iterate_devices(struct dm_target *ti, iterate_devices_callout_f
 blk_status_t csnap_target_refusal(const struct csnap_target *target, const struct bio *bio);
 /* Shortens a bio that is being mapped to at most @count chunks. */
 void csnap_bio_limit(struct bio *bio, const struct csnap_store *store, u32 count);
+/* For a bio that is being mapped and needs a server. May sleep. */
+void csnap_bio_init(struct csnap_bio *io, struct csnap_target *target, struct bio *bio);
 /* These two work in any context. */
 void csnap_bio_ask(struct csnap_bio *io);
 void csnap_bio_put(struct csnap_bio *io);

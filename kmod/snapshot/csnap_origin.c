@@ -57,9 +57,7 @@ static void first_write(struct csnap_target *target, struct bio *bio)
 		if (start < end && end < bio_end_sector(bio))
 			dm_accept_partial_bio(bio, end - start);
 	}
-	bio->bi_opf &= ~REQ_POLLED;
-	write->io.target = target;
-	write->io.bio = bio;
+	csnap_bio_init(&write->io, target, bio);
 	csnap_bio_ask(&write->io);
 }
 

@@ -101,9 +101,7 @@ static int map_uncached(struct csnap_target *target, struct bio *bio)
 {
 	struct snapshot_bio *state = dm_per_bio_data(bio, sizeof(*state));
 
-	bio->bi_opf &= ~REQ_POLLED;
-	state->io.target = target;
-	state->io.bio = bio;
+	csnap_bio_init(&state->io, target, bio);
 	if (bio_op(bio) != REQ_OP_READ) {
 		csnap_bio_ask(&state->io);
 		return DM_MAPIO_SUBMITTED;

@@ -24,6 +24,14 @@ void csnap_bio_limit(struct bio *bio, const struct csnap_store *store, u32 count
 		dm_accept_partial_bio(bio, end - start);
 }
 
+void csnap_bio_init(struct csnap_bio *io, struct csnap_target *target, struct bio *bio)
+{
+	bio->bi_opf &= ~REQ_POLLED;
+	io->target = target;
+	io->bio = bio;
+	io->bucket = cmk_throttle_enter(&target->throttle, bio);
+}
+
 void csnap_bio_ask(struct csnap_bio *io)
 {
 	io->was_cancelled = false;
@@ -67,6 +75,8 @@ static void ready_work(struct work_struct *work)
 	spin_unlock_irq(&target->lock);
 	blk_start_plug(&plug);
 	list_for_each_entry_safe(io, next, &ready, link) {
+		cmk_throttle_leave(&target->throttle, io->bucket);
+		io->bucket = NULL;
 		if (io->was_cancelled)
 			bio_cancelled(io);
 		else
@@ -150,6 +160,7 @@ int csnap_target_ctr(struct dm_target *ti, unsigned int argc, char **argv,
 	/* A lower device can gain a write cache at any time, as in a pvmove. */
 	ti->flush_supported = true;
 	target->ti = ti;
+	cmk_throttle_init(&target->throttle);
 	spin_lock_init(&target->lock);
 	INIT_LIST_HEAD(&target->ready);
 	INIT_WORK(&target->work, ready_work);
