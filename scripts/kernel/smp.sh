@@ -45,7 +45,8 @@ make_smp() { # make_smp kasan|kcsan
 		> "$dir.config"
 	key=$(echo "$version"; declare -f smp_build | cat - "$dir.config" | cksum)
 	if ! fresh "$dir" "$key"; then
-		locked smp-source smp_source_make "$version"
+		lock smp-source
+		smp_source_make "$version"
 		say "building the $1 kernel, which takes some minutes; output: $dir.log"
 		begin "$dir"
 		rm -f "$dir.log"
