@@ -10,6 +10,7 @@
 
 #include <libdevmapper.h>
 
+#include "lib/device/dmdev.h"
 #include "lib/lvm/lvm_cmd.h"
 
 /* One call per key: lvmconfig ends with an error when a key is not set, which is the usual case. */
@@ -127,6 +128,16 @@ int autoact_made_read_only(const struct mir *mir, bool *is_listed, struct cm_err
 	*is_listed = !mir->is_read_only;
 	if (*is_listed)
 		return 0;
+	for (uint32_t i = 0; i < mir->snapshot_count; i++) {
+		struct dmdev_info info;
+
+		if (mir->snapshot[i].is_read_only)
+			continue;
+		r = dmdev_info(mir->snapshot[i].dm_uuid, &info, err);
+		*is_listed = !r && info.is_read_only;
+		if (r || info.has_live_table)
+			return r;
+	}
 	r = autoact_read(&lists, err);
 	if (r)
 		return r;

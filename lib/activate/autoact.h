@@ -39,7 +39,8 @@ bool autoact_allows(const struct autoact_lists *lists, const char *key, const st
 bool autoact_is_read_only(const struct autoact_lists *lists, const struct mir *mir);
 /*
  * For a @mir whose device is read-only: did that list make it so, whatever the metadata says? The
- * list may have come from the command that activated it. Errors of autoact_read().
+ * running devices decide if they can, because the list may have changed since the activation.
+ * Errors of autoact_read() and dmdev.h.
  */
 int autoact_made_read_only(const struct mir *mir, bool *is_listed, struct cm_errmsg *err)
 	CM_MUST_CHECK;

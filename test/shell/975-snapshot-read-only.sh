@@ -31,5 +31,11 @@ on 1 lvcreate -qq -s -L12M -n three vg/data
 access_is 1 '1 0 0 0' data one two three
 access_is 2 '1 1 1 1' data one two three
 
-on 2 cp /tmp/lvm.conf /etc/lvm/
-on 1 lvremove -qq -y vg/one vg/two vg/three
+# A changed list applies from the next activation.
+on 1 "cp /etc/lvm/lvm.conf /tmp/
+	echo 'activation/read_only_volume_list=[\"vg\"]' >> /etc/lvm/lvm.conf"
+on 2 'cp /tmp/lvm.conf /etc/lvm/ && lvcreate -qq -s -L12M -n four vg/data'
+access_is 1 '1 0 0' data one four
+access_is 2 '1 1 1' data one four
+
+on 1 'cp /tmp/lvm.conf /etc/lvm/ && lvremove -qq -y vg/{one,two,three,four}'
