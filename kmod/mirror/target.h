@@ -77,7 +77,7 @@ struct leg_latency {
 	u8 score;			/* while it is not 0, every read is timed */
 	u8 long_streak;			/* timed reads in a row that took long */
 	bool is_slow;
-	bool is_confirmed;		/* by a read that ended long after changed_at */
+	bool is_confirmed;		/* by a slow read that ended long after changed_at */
 	unsigned long sampled_at, changed_at, pause;	/* jiffies; changed_at is of is_slow */
 };
 

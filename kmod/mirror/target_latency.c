@@ -86,9 +86,11 @@ static void sample_add(struct target_io *io, struct leg_latency *latency, u32 to
 	if (!recent_us || was_slow != READ_ONCE(latency->is_slow)) {
 		recent_us = us;
 		WRITE_ONCE(latency->changed_at, jiffies);
+		WRITE_ONCE(latency->is_confirmed, false);
+	} else if (was_slow && is_late &&
+		   jiffies - READ_ONCE(latency->changed_at) >= CONFIRM_AFTER) {
+		WRITE_ONCE(latency->is_confirmed, true);
 	}
-	WRITE_ONCE(latency->is_confirmed,
-		   jiffies - READ_ONCE(latency->changed_at) >= CONFIRM_AFTER);
 	WRITE_ONCE(latency->recent_us, recent_us - recent_us / 8 + us / 8);
 	WRITE_ONCE(latency->long_streak, us > LONG_US ? min_t(u32, streak + 1, LONG_STREAK) : 0);
 	WRITE_ONCE(latency->sampled_at, jiffies);
