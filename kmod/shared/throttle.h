@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * throttle.h - limits the writes that one thread can have pending in a target.
+ * throttle.h - limits the bulk writes that one thread can have pending in a target.
  *
  * The kernel submits all pieces of a discard or zero-out before it waits for any, and relies on the
  * disk's full queue to slow it down. A target that queues bios must do the same, or the pieces of
- * one mkfs fill the memory.
+ * one mkfs fill the memory. Reads, flushes and small writes are not counted, and never wait.
  *
  * A thread waits before its bio holds anything, and only briefly for each bio: a suspend and a
  * table swap wait for the threads that are mapping, and the pending writes may depend on those.
