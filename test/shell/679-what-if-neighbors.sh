@@ -29,6 +29,14 @@ wait_for 30 'the other VG' predicts @east 'lv("vg/data", "two/snap", "two/origin
 wait_for 30 'the doubt' predicts n1 '.doubts[]' 'VG two: not started on any remaining node'
 view_wait 1 verdict ok
 
+echo "== an LV that has just been created or removed"
+for n in 1 2; do
+	on $n "lvcreate -qq -an -Zn -L4M -n new vg $pv/a1"
+	predicts @east 'lv("vg/new")' lost
+	on $n lvremove -qq vg/new
+	predicts @east 'lv("vg/new")' ''
+done
+
 echo "== only the stale array is visible"
 slice_load a1 error
 word_fill data new 4

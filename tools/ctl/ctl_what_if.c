@@ -7,6 +7,7 @@
 #include <sys/sysmacros.h>
 
 #include "base/sysfs.h"
+#include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_command.h"
@@ -68,6 +69,7 @@ static bool is_safe(const json_t *doc)
 int verb_what_if(const struct call *call, struct cm_errmsg *err)
 {
 	json_auto_t *names = json_array();
+	json_auto_t *doubts = json_array();
 	json_auto_t *answers = NULL;
 	json_auto_t *doc = NULL;
 	struct words losses = { 0 };
@@ -79,11 +81,13 @@ int verb_what_if(const struct call *call, struct cm_errmsg *err)
 				 doc_string(doc_append(names, word_resolve(strsep(&list, ",")))));
 	cm_err_set(err, "too many arguments");
 	r = losses.count > WORDS_MAX ? -E2BIG : cluster_ask(&answers, err);
+	r = r ?: overview_ask_changed_vgs(CLVMD_SOCKET, &answers, doubts, err);
 	if (r)
 		return r;
 	doc = overview_what_if(answers, (char *const *)losses.word, err);
 	if (!doc)
 		return -ENOENT;
+	(void)json_array_extend(doc_array(doc, "doubts"), doubts);
 	if (call->as_json)
 		doc_print(doc);
 	else

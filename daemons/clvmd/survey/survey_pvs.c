@@ -14,8 +14,13 @@
 static int label_check(const char *path, json_t *answer)
 {
 	char uuid[MIR_UUID_BYTES];
+	uint64_t stamp;
 
-	doc_set_text(answer, "uuid", pvdev_uuid(path, uuid) ? NULL : uuid);
+	if (pvdev_uuid(path, uuid))
+		return 0;
+	doc_set_text(answer, "uuid", uuid);
+	if (!vgtext_stamp(&(struct vgtext_pv){ .uuid = uuid, .path = path }, &stamp))
+		doc_set_number(answer, "stamp", stamp);
 	return 0;
 }
 
@@ -109,6 +114,23 @@ static void removed_excuse(json_t *failing, const json_t *probes, const struct c
 				doc_set_text(pv, "reach", "unused");
 }
 
+/* Whether the working PVs have metadata, but none has that of the inventory. */
+static bool is_outdated(const json_t *vg, const struct checks *checks, const json_t *probed)
+{
+	bool has_other = false;
+
+	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
+		uint64_t stamp = doc_number(checks_answer(checks, DOC_KEY(pv)), "stamp");
+
+		if (!stamp || !doc_is(pv, "reach", "ok"))
+			continue;
+		if (stamp == doc_number(probed, "stamp"))
+			return false;
+		has_other = true;
+	}
+	return has_other;
+}
+
 void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes)
 {
 	json_auto_t *failing = json_object();
@@ -122,6 +144,8 @@ void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes)
 			if (doc_is(pv, "reach", "unreachable"))
 				doc_set(failing, DOC_KEY(vg), json_incref(vg));
 		}
+		if (is_outdated(vg, checks, probed))
+			doc_set(vg, "is_outdated", json_true());
 	}
 	if (json_object_size(failing))
 		removed_excuse(failing, probes, checks);

@@ -2,6 +2,7 @@
 /* query.c - gets the nodes' reports from clvmd. */
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -15,6 +16,7 @@
 #include "lib/report/reply.h"
 
 #define SLOW_NODES_MS	6000U	/* within the 10 s of the doctor, and of most monitoring plugins */
+#define ASK_AGAIN_MS	300U
 
 /* The rest of the 3 s is for merging and printing. */
 #define NODES_MS	2300U	/* from the start of the command, clvmd waits for the nodes */
@@ -131,6 +133,49 @@ int overview_ask_slow_nodes(const char *socket, json_t **answers, struct cm_errm
 		return 0;
 	json_decrefp(answers);
 	return overview_await(socket, SLOW_NODES_MS, answers, err);
+}
+
+/* By UUID, the newest description of each VG, if that is outdated. */
+static json_t *outdated_vgs(const json_t *answers)
+{
+	json_auto_t *newest = json_object();
+	json_t *outdated = json_object();
+
+	DOC_EACH(answer, answers)
+		DOC_EACH_MEMBER(vg, doc_get(doc_get(answer, "report"), "vgs"))
+			if (doc_number(vg, "seqno") >
+			    doc_number(doc_get(newest, DOC_KEY(vg)), "seqno"))
+				doc_set(newest, DOC_KEY(vg), json_incref(vg));
+	DOC_EACH_MEMBER(vg, newest)
+		if (doc_flag(vg, "is_outdated"))
+			doc_set(outdated, DOC_KEY(vg), json_incref(vg));
+	return outdated;
+}
+
+int overview_ask_changed_vgs(const char *socket, json_t **answers, json_t *doubts,
+			     struct cm_errmsg *err)
+{
+	uint64_t end_ms = cm_clock_ms() + SLOW_NODES_MS;
+	json_auto_t *first = outdated_vgs(*answers);
+	json_auto_t *last = json_incref(first);
+
+	while (json_object_size(last) && cm_clock_ms() < end_ms) {
+		int r;
+
+		(void)poll(NULL, 0, ASK_AGAIN_MS);
+		json_decrefp(answers);
+		r = overview_ask(socket, 0, answers, err);
+		if (r)
+			return r;
+		json_decref(last);
+		last = outdated_vgs(*answers);
+	}
+	/* A VG that keeps changing is always outdated, but has been read since the question. */
+	DOC_EACH_MEMBER(vg, last)
+		if (doc_number(vg, "seqno") == doc_number(doc_get(first, DOC_KEY(vg)), "seqno"))
+			doc_append(doubts, json_sprintf("VG %s: clvmd has not read its last change",
+							doc_text(vg, "name")));
+	return 0;
 }
 
 int overview_get(const char *socket, uint64_t spent_ms, json_t **view, struct cm_errmsg *err)
