@@ -23,7 +23,8 @@ static json_t *dir_load(const char *path, json_t *(*load)(const char *dm_uuid))
 	return files;
 }
 
-json_t *dir_cache_load(const char *dir, const char *cache, json_t *(*load)(const char *dm_uuid))
+json_t *dir_cache_load(const char *dir, uint64_t stamp, const char *cache,
+		       json_t *(*load)(const char *dm_uuid))
 {
 	json_auto_t *kept = json_load_file(cache, 0, NULL) ?: json_object();
 	time_t now_s = time(NULL);
@@ -33,8 +34,10 @@ json_t *dir_cache_load(const char *dir, const char *cache, json_t *(*load)(const
 	if (stat(dir, &st))
 		return json_object();
 	changed_ns = (uint64_t)st.st_ctim.tv_sec * 1000000000 + (uint64_t)st.st_ctim.tv_nsec;
-	if (doc_number(kept, "changed_ns") != changed_ns || !doc_is(kept, "version", CM_VERSION)) {
+	if (doc_number(kept, "changed_ns") != changed_ns || doc_number(kept, "stamp") != stamp ||
+	    !doc_is(kept, "version", CM_VERSION)) {
 		doc_set_number(kept, "changed_ns", changed_ns);
+		doc_set_number(kept, "stamp", stamp);
 		doc_set_text(kept, "version", CM_VERSION);
 		doc_set(kept, "files", dir_load(dir, load));
 		if (llabs(now_s - st.st_ctime) >= SETTLE_S)

@@ -41,9 +41,11 @@ void survey_setup_cluster(json_t *answer, const struct nodelist *list,
 
 /*
  * Returns a new object with @load's value for each file in @dir that is named by a dm UUID. It is
- * kept in @cache until the directory changes, so the files must be written by renaming.
+ * kept in @cache until the directory or @stamp changes, so the files must be written by renaming.
+ * Outside /run, writers must change @stamp: the file system may have a coarse clock of its own.
  */
-json_t *dir_cache_load(const char *dir, const char *cache, json_t *(*load)(const char *dm_uuid));
+json_t *dir_cache_load(const char *dir, uint64_t stamp, const char *cache,
+		       json_t *(*load)(const char *dm_uuid));
 
 /* With NULL for @advice, that of the table. */
 json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt,

@@ -64,7 +64,8 @@ static void scrub_add(json_t *doc, json_t *lv, const char *text, uint64_t now_s)
 
 static void scrubs_add(json_t *doc)
 {
-	json_auto_t *texts = dir_cache_load(SCRUB_RECORD_DIR, INVENTORY_DIR "/scrubs", scrub_load);
+	json_auto_t *texts = dir_cache_load(SCRUB_RECORD_DIR, scrub_stamp(SCRUB_STAMP_RECORDS),
+					    INVENTORY_DIR "/scrubs", scrub_load);
 	uint64_t now_s = (uint64_t)time(NULL);
 
 	DOC_EACH_MEMBER(text, texts)

@@ -47,7 +47,7 @@ static json_t *record_load(const char *dm_uuid)
 
 static void records_add(const struct pass *pass)
 {
-	json_auto_t *records = dir_cache_load(RECORD_DIR, INVENTORY_DIR "/records", record_load);
+	json_auto_t *records = dir_cache_load(RECORD_DIR, 0, INVENTORY_DIR "/records", record_load);
 
 	DOC_EACH_MEMBER(record, records) {
 		doc_set_text(record, "uuid", DOC_KEY(record));
