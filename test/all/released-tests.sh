@@ -17,9 +17,10 @@ git -C "$top" archive "$release" | tar -x -C "$work" || exit 1
 # The module must fit the nodes' kernel, so both come from this tree.
 printf '#!/bin/bash\nexec %q "$@"\n' "$top/scripts/kernel-tree" > "$work/scripts/kernel-tree"
 
-# The release's scripts name no subjects, so those of their successors select them.
+# The release's scripts name no subjects, so those of their successors select them. 989 counts
+# clvmd's workers by their names, which are no interface; its successor has the same counts.
 if [ $# = 0 ]; then
-	scripts=$("$all_shell_run" -n @commands @dbus 121 '70[1-4]') || exit 1
+	scripts=$(S=989-lvcreate-counts "$all_shell_run" -n @commands @dbus 121 '70[1-4]') || exit 1
 	for script in $scripts; do
 		[ ! -e "$work/test/shell/${script##*/}" ] || set -- "$@" "$(basename "$script" .sh)"
 	done
