@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "daemons/clvmd/about.h"
 #include "daemons/clvmd/await.h"
 #include "daemons/clvmd/leave.h"
@@ -142,8 +143,8 @@ static void on_signal(void *ctx, int signo)
 
 	if (signo == SIGCHLD)
 		child_reap();
-	else
-		loop_stop(h->loop, 0);	/* mirrors stay active; workers end by themselves */
+	else	/* mirrors stay active; workers end by themselves */
+		(void)host_stop(h, cm_clock_ms());
 }
 
 static int cluster_join(struct host *h, struct cm_errmsg *err)

@@ -283,10 +283,22 @@ void host_cluster_watch(struct host *h)
 		       timeout_ms < 0 ? LOOP_NEVER : loop_now_ms(h->loop) + (uint64_t)timeout_ms);
 }
 
+/* A lock that is left behind keeps the lockspace, and so turns a shutdown into a fencing. */
+bool host_stop(struct host *h, uint64_t now_ms)
+{
+	h->stop_by_ms = h->stop_by_ms ?: now_ms + HOST_STOP_MS;
+	if (now_ms < h->stop_by_ms && lock_is_any(h))
+		return false;
+	loop_stop(h->loop, 0);
+	return true;
+}
+
 void host_tick(void *ctx, uint64_t now_ms)
 {
 	struct host *h = ctx;
 
+	if (h->stop_by_ms && host_stop(h, now_ms))
+		return;
 	announce(h);
 	op_tick(h, now_ms);
 	alone_tick(h, now_ms);

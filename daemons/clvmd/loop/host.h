@@ -61,6 +61,7 @@
 #define HOST_LOCK_TIMEOUT_S	60u
 #define HOST_PV_BYTES		256	/* a path or uuid */
 #define HOST_TICK_MS		500u
+#define HOST_STOP_MS		20000u
 #define HOST_LOCK_BYTES		24	/* "op:" and 16 hex digits */
 
 enum op_state {
@@ -230,6 +231,7 @@ struct host {
 	uint32_t repair_delay_s;	/* 0 = nothing is repaired without being asked */
 	uint32_t no_path_timeout_s;
 	int exit_code;
+	uint64_t stop_by_ms;		/* 0 = no stop was requested */
 	struct clu_view view;
 	bool has_view;
 	uint32_t announced;		/* mirrors announced in this view; HOST_MIRRORS_MAX = all */
@@ -272,6 +274,8 @@ extern const struct clu_callbacks host_callbacks;
  */
 void host_cluster_watch(struct host *h);
 void host_tick(void *ctx, uint64_t now_ms);
+/* Ends the loop once this node holds no operation lock, or after HOST_STOP_MS. True: now. */
+bool host_stop(struct host *h, uint64_t now_ms);
 
 /* ---- host_state.c ---- */
 /* Send a message of ours; a failure ends in the log and, for lack of an answer, in a time-out. */
