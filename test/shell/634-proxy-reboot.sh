@@ -12,6 +12,8 @@ has_left() { ! on $((3 - $1)) corosync-quorumtool -l | has -w "n$1"; }
 proxy_on '1 2 3'
 arrays_vg a b
 for lv in data spare; do on 3 lvcreate -qq -m1 -L 4M -aly -n $lv vg; done
+# Or a survivor could begin to heal it just before the array fails, and record that leg as stale.
+wait_sync vg/spare 60 3
 fill 3 data kept
 crash_fenced 3
 array_fail a
