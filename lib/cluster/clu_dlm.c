@@ -31,6 +31,7 @@
 #include "base/clock.h"
 #include "base/thread_stack.h"
 #include "lib/cluster/clu_dlmcontrol.h"
+#include "lib/cluster/dlm_members.h"
 
 #define STACK_BYTES	(128u * 1024u)	/* libdlm has path buffers of 4 KiB on its stack */
 #define TICK_MS		10000u		/* reading of the configuration, look at the lockspace */
@@ -571,7 +572,8 @@ static void fulfil(struct clu_dlm *dlm, struct lock *lock, uint64_t wish)
 
 	collect(dlm, lock, queued);
 	collect(dlm, lock, orphan);
-	if (queued->state == LK_FREE && orphan->state == LK_FREE && hold_left_ms(dlm))
+	if (queued->state == LK_FREE && orphan->state == LK_FREE &&
+	    (hold_left_ms(dlm) || dlm_runs_with_closed_member("/sys/kernel", dlm->lockspace)))
 		return;
 	if (queued->state == LK_FREE && orphan->state == LK_FREE)
 		acquire(dlm, lock);

@@ -80,6 +80,7 @@ bool clu_dlm_next(struct clu_dlm *dlm, struct clu_dlm_event *event);
  * closes the connection to it, then stops the lockspace. A request in between, for a resource whose
  * directory is there, gets no answer and no error (kernel 6.1, set_master() drops what
  * send_lookup() says), and taking it back later ends in a panic (is_remote()). Wishes wait so long.
+ * They also wait for as long as the kernel shows that gap (dlm_members.h).
  */
 void clu_dlm_hold(struct clu_dlm *dlm, unsigned int ms);
 
