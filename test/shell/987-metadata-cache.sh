@@ -7,9 +7,11 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 # Prints whether LVM has run. Each of its commands connects to lvmlockd under its own name.
+# A given command runs first. The monitor may then read the VG before the activation does.
 activate() {
 	on 1 lvchange -an vg/data || return
 	lvm_reads > "$RIG_DIR/before"
+	[ $# = 0 ] || on 1 "$@" || return
 	on 1 lvchange -ay vg/data || return
 	if lvm_reads | cmp -s "$RIG_DIR/before"; then echo hit; else echo miss; fi
 }
@@ -19,10 +21,10 @@ has_mib() { [ "$(on 1 blockdev --getsize64 /dev/vg/data)" = $(($1 << 20)) ]; }
 on 1 lvm.plain lvcreate -qq -an -Zn -l1 -n filler vg
 mirror data 4M --mirrorlog disk
 [ "$(activate)" = hit ] || die "LVM has read an unchanged VG again"
-on 1 touch /etc/lvm/lvm.conf
-[ "$(activate)" = miss ] || die "a change of LVM's configuration was not noticed"
-on 1 dmsetup create new-map --table '0 8 error'
-[ "$(activate)" = miss ] || die "a new device was not noticed"
+[ "$(activate touch /etc/lvm/lvm.conf)" = miss ] ||
+	die "a change of LVM's configuration was not noticed"
+[ "$(activate dmsetup create new-map --table '0 8 error')" = miss ] ||
+	die "a new device was not noticed"
 on 1 dmsetup remove --retry new-map
 activate
 
