@@ -36,6 +36,9 @@ size_t merge_risks(struct merge *merge);
 /* Adds the problems, the notices, the health and the summary to @view. */
 void merge_problems(struct merge *merge, json_t *view);
 
+/* Keeps in @newest, by UUID, the best description of each VG. Of equal ones, the first stays. */
+void merge_newest_vgs(json_t *newest, const json_t *report);
+
 /*
  * Finds or adds the problem of @id and @cause. It has the sets "nodes", "arrays", "vgs", "lvs" and,
  * of these, "snapshots". Its "text" is later prefixed with the set that "subject" names. One

@@ -12,12 +12,11 @@ static uint64_t rank_of(const json_t *vg)
 	return 2 * doc_number(vg, "seqno") + doc_flag(vg, "has_layouts");
 }
 
-static void vgs_choose(struct merge *merge)
+void merge_newest_vgs(json_t *newest, const json_t *report)
 {
-	DOC_EACH_MEMBER(report, merge->reports)
-		DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
-			if (rank_of(vg) > rank_of(doc_get(merge->vgs, DOC_KEY(vg))))
-				doc_set(merge->vgs, DOC_KEY(vg), json_incref(vg));
+	DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
+		if (rank_of(vg) > rank_of(doc_get(newest, DOC_KEY(vg))))
+			doc_set(newest, DOC_KEY(vg), json_incref(vg));
 }
 
 /* For the VG @name, or with NULL for any. It is empty unless Pacemaker has a resource for it. */
@@ -155,7 +154,8 @@ static void unstarted_report(struct merge *merge)
 
 void merge_vgs(struct merge *merge)
 {
-	vgs_choose(merge);
+	DOC_EACH_MEMBER(report, merge->reports)
+		merge_newest_vgs(merge->vgs, report);
 	no_vg_report(merge);
 	unstarted_report(merge);
 }

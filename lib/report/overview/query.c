@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "lib/daemon/pacemaker.h"
+#include "lib/report/overview/merge.h"
 #include "lib/report/overview/overview.h"
 #include "lib/report/overview/packing.h"
 #include "lib/report/reply.h"
@@ -142,10 +143,7 @@ static json_t *outdated_vgs(const json_t *answers)
 	json_t *outdated = json_object();
 
 	DOC_EACH(answer, answers)
-		DOC_EACH_MEMBER(vg, doc_get(doc_get(answer, "report"), "vgs"))
-			if (doc_number(vg, "seqno") >
-			    doc_number(doc_get(newest, DOC_KEY(vg)), "seqno"))
-				doc_set(newest, DOC_KEY(vg), json_incref(vg));
+		merge_newest_vgs(newest, doc_get(answer, "report"));
 	DOC_EACH_MEMBER(vg, newest)
 		if (doc_flag(vg, "is_outdated"))
 			doc_set(outdated, DOC_KEY(vg), json_incref(vg));
