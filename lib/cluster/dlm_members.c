@@ -4,19 +4,9 @@
 #include <dirent.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
-#include "base/sysfs.h"
-
-/* A stop clears the status. From then on, requests wait in the kernel for the recovery. */
-static bool is_running(const char *sys, const char *lockspace)
-{
-	char status[16] = "";
-
-	(void)cm_sysfs_line(status, sizeof(status), "%s/dlm/%s/recover_status", sys, lockspace);
-	return strtoul(status, NULL, 16) != 0;
-}
+#include "base/dlm_recovery.h"
 
 bool dlm_runs_with_closed_member(const char *sys, const char *lockspace)
 {
@@ -34,5 +24,6 @@ bool dlm_runs_with_closed_member(const char *sys, const char *lockspace)
 		is_closed = access(path, F_OK) != 0;
 	}
 	(void)closedir(members);
-	return is_closed && is_running(sys, lockspace);
+	(void)snprintf(path, sizeof(path), "%s/dlm/%s", sys, lockspace);
+	return is_closed && dlm_recovery_read(path) >= DLM_RECOVERY_STARTED;
 }

@@ -12,6 +12,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "base/dlm_recovery.h"
 #include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/report/prerequisites.h"
@@ -71,7 +72,7 @@ enum dlm_link dlm_link_state(const char *table, const char *address, uint32_t po
 static bool is_awaited(const char *nodeid)
 {
 	bool is_found = false;
-	char path[PATH_MAX], status[16];
+	char path[PATH_MAX];
 	glob_t all;
 
 	if (glob("/sys/kernel/dlm/*", 0, NULL, &all))
@@ -79,9 +80,7 @@ static bool is_awaited(const char *nodeid)
 	for (size_t i = 0; i < all.gl_pathc && !is_found; i++) {
 		(void)snprintf(path, sizeof(path), DLM_CLUSTER_DIR "/spaces/%s/nodes/%s",
 			       basename(all.gl_pathv[i]), nodeid);
-		is_found = cm_sysfs_line(status, sizeof(status), "%s/recover_status",
-					 all.gl_pathv[i]) &&
-			   !(strtoul(status, NULL, 16) & DLM_RS_DONE) && !access(path, F_OK);
+		is_found = dlm_is_recovering(all.gl_pathv[i]) && !access(path, F_OK);
 	}
 	globfree(&all);
 	return is_found;

@@ -17,8 +17,6 @@
 #define COROSYNC_CONF_FILE	"/etc/corosync/corosync.conf"
 #define DLM_CLUSTER_DIR		"/sys/kernel/config/dlm/cluster"
 #define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
-/* A lockspace's recover_status is 0 from its stop, and has this bit when it has recovered. */
-#define DLM_RS_DONE		0x40UL
 
 /* ---- prerequisites.c ---- */
 

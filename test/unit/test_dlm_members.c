@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/dlm_recovery.h"
 #include "base/file.h"
 #include "lib/cluster/dlm_members.h"
 #include "test/lib/tap.h"
@@ -50,6 +51,11 @@ int main(void)
 	OK(status_set("0") && !is_unsafe(), "the lockspace is stopped");
 	OK(!rmdir(CLUSTER "/spaces/ls/nodes/2") && status_set("ff") && !is_unsafe(),
 	   "it runs without that member");
+	OK(dlm_recovery_read("dlm/ls") == DLM_RECOVERY_DONE && !dlm_is_recovering("dlm/ls"),
+	   "it has recovered");
+	OK(status_set("0") && dlm_is_recovering("dlm/ls"), "a stopped lockspace is recovering");
+	OK(status_set("3f") && dlm_is_recovering("dlm/ls"), "and so it is until the last step");
+	OK(!dlm_is_recovering("dlm/other"), "a missing one is not");
 	(void)nftw(top, entry_remove, 8, FTW_DEPTH | FTW_PHYS);
 	return tap_done();
 }

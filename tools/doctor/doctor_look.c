@@ -17,6 +17,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "base/dlm_recovery.h"
 #include "base/startup_fencing.h"
 #include "lib/daemon/conf.h"
 #include "lib/daemon/pacemaker.h"
@@ -148,16 +149,13 @@ int look_machine(FILE *out)
 
 int look_lockspaces(FILE *out)
 {
-	char text[16];
 	glob_t all;
 
 	if (glob("/sys/kernel/dlm/*", 0, NULL, &all))
 		return 0;
-	for (size_t i = 0; i < all.gl_pathc; i++) {
-		look_text(text, sizeof(text), "%s/recover_status", all.gl_pathv[i]);
+	for (size_t i = 0; i < all.gl_pathc; i++)
 		fprintf(out, "lockspace=%s\nis_running=%d\n\n", strrchr(all.gl_pathv[i], '/') + 1,
-			!!(strtoul(text, NULL, 16) & DLM_RS_DONE));
-	}
+			dlm_recovery_read(all.gl_pathv[i]) == DLM_RECOVERY_DONE);
 	globfree(&all);
 	return 0;
 }

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* survey_daemons.c - the other daemons of this node, and the nodes that they know. */
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/dlm_recovery.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/cluster/clu_dlmcontrol.h"
@@ -21,7 +23,7 @@
 
 #define LVMLOCKD_PIDFILE	"/run/lvmlockd.pid"
 #define DLM_MEMBER_FORMAT	"/sys/kernel/config/dlm/cluster/spaces/clvmd/nodes/%s"
-#define DLM_RECOVERY_FORMAT	"/sys/kernel/dlm/lvm_%s/recover_status"
+#define VG_LOCKSPACE_FORMAT	"/sys/kernel/dlm/lvm_%s"
 #define DLM_UNIT_CGROUP		"/sys/fs/cgroup/system.slice/dlm.service"
 #define UNIT_LINK_PREFIX	"/run/systemd/units/invocation:"
 
@@ -171,10 +173,10 @@ static int dlm_control_check(const char *socket, json_t *doc)
 
 static bool is_recovering(const char *vg)
 {
-	char status[16];
+	char dir[PATH_MAX];
 
-	report_sysfs_line(status, sizeof(status), DLM_RECOVERY_FORMAT, vg);
-	return *status && !(strtoul(status, NULL, 16) & DLM_RS_DONE);
+	(void)snprintf(dir, sizeof(dir), VG_LOCKSPACE_FORMAT, vg);
+	return dlm_is_recovering(dir);
 }
 
 struct lockspace_walk {
