@@ -661,6 +661,8 @@ static void test_legs(void)
 {
 	ANSWERS(HEALTH, 0, "problem=log-at-risk\nseverity=warning\ntext=one log\nadvice=mirror it");
 	finds("?logs -health", "one log -> mirror it");
+	ANSWERS(HEALTH, 0, "summary=x\n\ndoubt=VG vg: not read\n");
+	finds("-logs -health", "VG vg: not read");
 	ANSWERS(HEALTH, 0, "problem=array-down\nseverity=critical\ntext=east\nadvice=restore it");
 	finds("!health", "east -> restore it");
 	ANSWERS(ALARMS, 0, "alarm=duplicate-pv\nlv=vg\ntext=a clone\nremedy=hide it");

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "base/clock.h"
 #include "base/sysfs.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
@@ -81,7 +82,7 @@ int verb_what_if(const struct call *call, struct cm_errmsg *err)
 				 doc_string(doc_append(names, word_resolve(strsep(&list, ",")))));
 	cm_err_set(err, "too many arguments");
 	r = losses.count > WORDS_MAX ? -E2BIG : cluster_ask(&answers, err);
-	r = r ?: overview_ask_changed_vgs(CLVMD_SOCKET, &answers, doubts, err);
+	r = r ?: overview_ask_changed_vgs(CLVMD_SOCKET, cm_clock_ms(), &answers, doubts, err);
 	if (r)
 		return r;
 	doc = overview_what_if(answers, (char *const *)losses.word, err);

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "lib/daemon/paths.h"
 #include "lib/report/overview/overview.h"
 #include "tools/doctor/doctor_judge.h"
@@ -18,13 +19,26 @@ static void entry_print(FILE *out, const char *key, const json_t *entry)
 		(void)fprintf(out, "%s=1\n", doc_string(risk));
 }
 
+/* There is time for only one of the two waits. */
+static int answers_get(json_t **answers, json_t *doubts, struct cm_errmsg *err)
+{
+	uint64_t start_ms = cm_clock_ms();
+	int r = overview_ask(CLVMD_SOCKET, 0, answers, err);
+
+	if (r)
+		return r;
+	if (overview_has_slow_node(*answers))
+		return overview_ask_slow_nodes(CLVMD_SOCKET, answers, err);
+	return overview_ask_changed_vgs(CLVMD_SOCKET, start_ms, answers, doubts, err);
+}
+
 int look_health(FILE *out)
 {
 	json_auto_t *answers = NULL, *view = NULL;
+	json_auto_t *doubts = json_array();
 	struct cm_errmsg err;
 
-	if (overview_ask(CLVMD_SOCKET, 0, &answers, &err) ||
-	    overview_ask_slow_nodes(CLVMD_SOCKET, &answers, &err)) {
+	if (answers_get(&answers, doubts, &err)) {
 		(void)fprintf(out, "%s\n", err.text);
 		return 1;
 	}
@@ -40,6 +54,8 @@ int look_health(FILE *out)
 			    notice);
 	DOC_EACH(risk, doc_get(view, "accepted_risks"))
 		(void)fprintf(out, "\naccepted=%s\n", doc_string(risk));
+	DOC_EACH(doubt, doubts)
+		(void)fprintf(out, "\ndoubt=%s\n", doc_string(doubt));
 	return 0;
 }
 
@@ -49,6 +65,13 @@ static void problem_say(struct judge *j, const struct object *problem)
 		if (*j->findings->at[i].risk && *object_get(problem, j->findings->at[i].risk))
 			return;		/* its own check has said it */
 	judge_relay(j, NULL, problem);
+}
+
+/* An outdated view cannot show that all is well. */
+static void doubts_say(struct judge *j)
+{
+	FACT_EACH(doubt, j->facts, SOURCE_HEALTH, "doubt")
+		judge_skip(j, "%s", object_get(doubt, "doubt"));
 }
 
 void check_logs(struct judge *j)
@@ -66,6 +89,7 @@ void check_logs(struct judge *j)
 	FACT_EACH(problem, j->facts, SOURCE_HEALTH, "problem")
 		if (finding_of(object_get(problem, "problem")) == FINDING_LOG_AT_RISK)
 			problem_say(j, problem);
+	doubts_say(j);
 	judge_ok(j, "the cluster view has no warning about a log");
 }
 
@@ -87,5 +111,6 @@ void check_health(struct judge *j)
 		problem_say(j, notice);
 	if (fact_next(j->facts, SOURCE_HEALTH, "problem", NULL))
 		judge_skip(j, "see above, and cmirrorctl cluster");
+	doubts_say(j);
 	judge_ok(j, "%s", fact_get(j->facts, SOURCE_HEALTH, "summary"));
 }

@@ -41,11 +41,11 @@ bool overview_has_slow_node(const json_t *answers);
 int overview_ask_slow_nodes(const char *socket, json_t **answers,
 			    struct cm_errmsg *err) CM_MUST_CHECK;
 /*
- * Asks again, for up to 6 s, while a VG has changed since the nodes read it. Then appends a doubt
- * to the array @doubts for each that they have still not read again.
+ * Asks again, until 6 s after @start_ms, while a VG has changed since the nodes read it. Then
+ * appends a doubt to the array @doubts for each that they have still not read again.
  */
-int overview_ask_changed_vgs(const char *socket, json_t **answers, json_t *doubts,
-			     struct cm_errmsg *err) CM_MUST_CHECK;
+int overview_ask_changed_vgs(const char *socket, uint64_t start_ms, json_t **answers,
+			     json_t *doubts, struct cm_errmsg *err) CM_MUST_CHECK;
 /* What happens without the nodes, PVs and @arrays of @losses, up to NULL. Pure. NULL with @err. */
 json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err);
 /*

@@ -150,21 +150,26 @@ static json_t *outdated_vgs(const json_t *answers)
 	return outdated;
 }
 
-int overview_ask_changed_vgs(const char *socket, json_t **answers, json_t *doubts,
-			     struct cm_errmsg *err)
+int overview_ask_changed_vgs(const char *socket, uint64_t start_ms, json_t **answers,
+			     json_t *doubts, struct cm_errmsg *err)
 {
-	uint64_t end_ms = cm_clock_ms() + SLOW_NODES_MS;
+	uint64_t end_ms = start_ms + SLOW_NODES_MS;
 	json_auto_t *first = outdated_vgs(*answers);
 	json_auto_t *last = json_incref(first);
 
 	while (json_object_size(last) && cm_clock_ms() < end_ms) {
+		json_auto_t *again = NULL;
 		int r;
 
 		(void)poll(NULL, 0, ASK_AGAIN_MS);
-		json_decrefp(answers);
-		r = overview_ask(socket, 0, answers, err);
+		r = overview_ask(socket, 0, &again, err);
 		if (r)
 			return r;
+		/* A node that is slow once must not cost its earlier answer. */
+		if (overview_has_slow_node(again) && !overview_has_slow_node(*answers))
+			continue;
+		json_decref(*answers);
+		*answers = json_incref(again);
 		json_decref(last);
 		last = outdated_vgs(*answers);
 	}
