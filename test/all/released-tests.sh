@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # released-tests.sh [NUMBER...]: the last release's shell tests of commands and their output, run
-# unchanged on this build, with that release's helpers and rig.
+# on this build with that release's helpers and rig. released-tests.patch has each known difference.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 release=2ae8b510
@@ -13,14 +13,15 @@ fi
 work=$(mktemp -d "${TMPDIR:-/tmp}/released.XXXXXX") || exit 1
 trap 'rm -rf "$all_out" "$work"' EXIT
 git -C "$top" archive "$release" | tar -x -C "$work" || exit 1
+patch -s -p1 -d "$work" < "$top/test/all/released-tests.patch" || exit 1
+cp "$top/VERSION" "$work" || exit 1 # the tests compare the programs' version with it
 
 # The module must fit the nodes' kernel, so both come from this tree.
 printf '#!/bin/bash\nexec %q "$@"\n' "$top/scripts/kernel-tree" > "$work/scripts/kernel-tree"
 
-# The release's scripts name no subjects, so those of their successors select them. 989 counts
-# clvmd's workers by their names, which are no interface; its successor has the same counts.
+# The release's scripts name no subjects, so those of their successors select them.
 if [ $# = 0 ]; then
-	scripts=$(S=989-lvcreate-counts "$all_shell_run" -n @commands @dbus 121 '70[1-4]') || exit 1
+	scripts=$("$all_shell_run" -n @commands @dbus 121 '70[1-4]') || exit 1
 	for script in $scripts; do
 		[ ! -e "$work/test/shell/${script##*/}" ] || set -- "$@" "$(basename "$script" .sh)"
 	done
