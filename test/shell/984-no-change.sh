@@ -6,7 +6,8 @@
 # rig: pair --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
-state() { on_all 'vgs -o seqno vg; dmsetup table; lvmlockctl -i | grep "^LK LV"' | sort; }
+# clvmd has lvmlockd forget the unheld locks of removed LVs, at any time.
+state() { on_all 'vgs -o seqno vg; dmsetup table; lvmlockctl -i | grep "^LK LV [^u]"' | sort; }
 operations() { grep -c 'activate vg/data: ready' "$RIG_DIR/log/syslog-1"; }
 needs_no_operation() {
 	local before
