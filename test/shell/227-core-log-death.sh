@@ -21,6 +21,8 @@ sleep 5
 ! on 1 cmirrorctl status | has 'a full resync' || die "$(on 1 cmirrorctl status)"
 crash_fenced 2
 writers_finish "1 3"
+# Until the merge, the kernel still counts all regions as in sync.
+wait_for 30 "the merge" on 1 'cmirrorctl log | grep "bits of n2 are merged"'
 wait_sync vg/data 120 1
 count=$(merged 2)
 echo "$count regions were out of sync"

@@ -80,9 +80,16 @@ is_like() {
 part() { # part NAME COMMAND...: soon it succeeds; if not, the others are looked at all the same
 	if wait_for 15 "$@"; then echo "part: ok $1"; else echo "part: FAILED $1"; failed=1; fi
 }
+# is_about N: the same, with all the lines in $maybe or with none of them.
+is_about() {
+	is_like "$1" && return
+	local but=("${but[@]}" "${maybe[@]}")
+	[ ${#maybe[@]} != 0 ] && is_like "$1"
+}
+maybe=()
 state() { # state NAME NODES LINE...
 	local n but=("${@:3}")
-	for n in $2; do part "$1, node $n" is_like "$n"; done
+	for n in $2; do part "$1, node $n" is_about "$n"; done
 }
 has_heard() { dbus_signals "$1" | xargs | tee /dev/stderr | has -xE "$2"; }
 signals() { # signals NAME NODES PATTERN: of all since the last time, in one line
@@ -165,14 +172,18 @@ bg 2 leg-write "${write[@]}" seek=1000
 leg=("${unsynced[@]}" 'M Health=leg-failed' "M Members=$(but_2 leg-failed true)"
 	'M RecoveryWait'{Cause=leg-failed,Reason=n2.+,Remedy=.+})
 [ "$RIG_MODULE" = all ] || leg+=("M Warnings=$(list 'recovery waits for clvmd on n[123]')")
+# A node can claim the region of the failed write before it hears of the failure.
+maybe=("${job[@]}")
 state 'leg failed' 2 "${leg[@]}" 'M/Leg/1 Health=write-failed' "M/Leg/1 Disks=$(list)"
 state 'leg failed' '1 3' "${leg[@]}"
-signals 'leg failed' "$all" 'LegFailed M vg/data 2 n2'
+maybe=() rest=$resync
+! dbus_signals 2 | has "$started" || rest=${resync#"$started "}
+signals 'leg failed' "$all" "($started )?LegFailed M vg/data 2 n2( $started)?"
 part_is 2 data_mimage_1 "$table"
 on_all pkill -CONT -x clvmd
 bg_wait leg-write 60
 state 'leg back' "$all"
-signals 'leg back' "$all" "$resync"
+signals 'leg back' "$all" "$rest"
 
 table=$(part_table data_mlog)
 on_all pkill -STOP -x clvmd

@@ -7,7 +7,11 @@
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 seqno() { on "$1" vgs --noheadings -o vg_seqno vg 2> /dev/null; }
-tags() { on 1 vgs --noheadings -o vg_tags vg 2> /dev/null | xargs; }
+# Without those that clvmd adds and removes while a PV is missing.
+tags() {
+	on 1 vgs --noheadings -o vg_tags vg 2> /dev/null | xargs |
+		sed 's/cmirror_missing_[^,]*,//g'
+}
 write='dd if=/host/data bs=1M oflag=direct conv=nocreat,fsync status=none'
 
 arrays_vg a b

@@ -23,10 +23,11 @@ verdict_is() { reads_of 0 randread > /dev/null && on 1 cat /proc/cmirror | has "
 
 outage_mirror 32M
 names=(a b)
+# The delay must be over four times what the other leg takes on a busy machine.
 for pattern in read randread; do
 	for nr in 0 1; do
 		array=${names[nr]}
-		array_target "$array" "delay /dev/ubd$array $array_offset 40" 1
+		array_target "$array" "delay /dev/ubd$array $array_offset 80" 1
 		reads_of $nr $pattern
 		is_avoided $nr $pattern || die "$pattern stays on the slow leg $nr"
 		if [ $pattern = randread ]; then
