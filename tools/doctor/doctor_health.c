@@ -19,26 +19,16 @@ static void entry_print(FILE *out, const char *key, const json_t *entry)
 		(void)fprintf(out, "%s=1\n", doc_string(risk));
 }
 
-/* There is time for only one of the two waits. */
-static int answers_get(json_t **answers, json_t *doubts, struct cm_errmsg *err)
-{
-	uint64_t start_ms = cm_clock_ms();
-	int r = overview_ask(CLVMD_SOCKET, 0, answers, err);
-
-	if (r)
-		return r;
-	if (overview_has_slow_node(*answers))
-		return overview_ask_slow_nodes(CLVMD_SOCKET, answers, err);
-	return overview_ask_changed_vgs(CLVMD_SOCKET, start_ms, answers, doubts, err);
-}
-
 int look_health(FILE *out)
 {
 	json_auto_t *answers = NULL, *view = NULL;
 	json_auto_t *doubts = json_array();
+	uint64_t start_ms = cm_clock_ms();
 	struct cm_errmsg err;
 
-	if (answers_get(&answers, doubts, &err)) {
+	if (overview_ask(CLVMD_SOCKET, 0, &answers, &err) ||
+	    overview_ask_slow_nodes(CLVMD_SOCKET, &answers, &err) ||
+	    overview_ask_changed_vgs(CLVMD_SOCKET, start_ms, &answers, doubts, &err)) {
 		(void)fprintf(out, "%s\n", err.text);
 		return 1;
 	}
