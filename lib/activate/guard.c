@@ -155,22 +155,52 @@ void guard_target_wrap(struct dmdev_target *target, uint32_t deadline_s, char *p
 	target->params = params;
 }
 
+static bool devices_substitute(const struct guard_wish *wish, struct dm_pool *mem,
+			       struct dmdev_target *target)
+{
+	bool is_done = dm_pool_begin_object(mem, strlen(target->params) + 1);
+
+	for (const char *word = target->params; is_done && *word;) {
+		char *rest, number[24];
+		dev_t dev = cm_dev_parse(word, &rest);
+		size_t len;
+
+		dev = dev ? wish->substitute(wish->ctx, dev) : 0;
+		if (dev) {
+			(void)snprintf(number, sizeof(number), "%u:%u", major(dev), minor(dev));
+			is_done = dm_pool_grow_object(mem, number, 0);
+			word = rest;
+		}
+		len = strcspn(word, " ");
+		len += word[len] == ' ';
+		is_done = is_done && dm_pool_grow_object(mem, word, len);
+		word += len;
+	}
+	if (!is_done || !dm_pool_grow_object(mem, "", 1))
+		return false;
+	target->params = dm_pool_end_object(mem);
+	return true;
+}
+
 static bool target_guard(const void *ctx, struct dm_pool *mem, struct dmdev_target *target)
 {
-	size_t size = strlen(target->params) + GUARD_PREFIX_BYTES;
 	const struct guard_wish *wish = ctx;
 	bool has_pv = false;
 	char *params;
+	size_t size;
 
 	if (strcmp(target->type, "linear") != 0 && strcmp(target->type, "striped") != 0)
 		return true;
+	if (wish->substitute && !devices_substitute(wish, mem, target))
+		return false;
 	for (const char *word = target->params; word; word = strchr(word + 1, ' ')) {
 		dev_t dev = cm_dev_parse(word, NULL);
 
 		has_pv |= dev && wish->is_pv(wish->ctx, dev);
 	}
-	if (!has_pv)
+	if (!has_pv || !wish->deadline_s)
 		return true;
+	size = strlen(target->params) + GUARD_PREFIX_BYTES;
 	params = dm_pool_alloc(mem, size);
 	if (params)
 		guard_target_wrap(target, wish->deadline_s, params, size);
@@ -185,8 +215,7 @@ int guard_table_set(dev_t sub, const struct guard_wish *wish, uint32_t *cookie,
 	int r = dmdev_info_by_dev((struct mir_dev){ major(sub), minor(sub) }, &info, dm_uuid, err);
 
 	/* A guard prints the line of the target that it has replaced. */
-	return r ?: dmdev_swap_same(dm_uuid, wish->deadline_s ? target_guard : NULL, wish, cookie,
-				    err);
+	return r ?: dmdev_swap_same(dm_uuid, target_guard, wish, cookie, err);
 }
 
 static bool is_guarded_pv(const void *sub, dev_t pv)
@@ -196,7 +225,7 @@ static bool is_guarded_pv(const void *sub, dev_t pv)
 
 int guard_table_reload(dev_t dev, uint32_t *cookie, struct cm_errmsg *err)
 {
-	struct guard_wish wish = { guard_deadline_of(dev, 0), is_guarded_pv, &dev };
+	struct guard_wish wish = { guard_deadline_of(dev, 0), is_guarded_pv, &dev, NULL };
 
 	return guard_table_set(dev, &wish, cookie, err);
 }

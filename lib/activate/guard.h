@@ -43,6 +43,8 @@ struct guard_wish {
 	uint32_t deadline_s;				/* 0 = no guard */
 	bool (*is_pv)(const void *ctx, dev_t dev);	/* a target without one gets no guard */
 	const void *ctx;
+	/* Another device with the same sectors that is to take its place, or 0. May be NULL. */
+	dev_t (*substitute)(const void *ctx, dev_t dev);
 };
 
 /* Replaces the table of a sub-LV that is in use. The new one maps the same sectors. */

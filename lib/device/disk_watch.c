@@ -12,35 +12,21 @@
 #include "base/process.h"
 #include "base/sysfs.h"
 #include "lib/device/device_filter.h"
+#include "lib/device/multipath.h"
 #include "lib/device/pvdev.h"
 #include "lib/lvm/hung_devices.h"
 
 #define PV_MIN_SECT	1024U
 #define ADOPT_MS	3000U
 
-static bool has_uuid(const char *dir, const char *prefix)
-{
-	char uuid[16];
-
-	return cm_sysfs_line(uuid, sizeof(uuid), "%s/dm/uuid", dir) &&
-	       !strncmp(uuid, prefix, strlen(prefix));
-}
-
 /* LVM leaves out its own devices, and the paths of a multipath map. */
 static bool may_be_pv(const char *dir)
 {
-	bool is_path = false;
-	char pattern[128];
-	glob_t holders;
+	char prefix[sizeof("LVM-")];
 
-	if (has_uuid(dir, "LVM-") || cm_sysfs_number("%s/size", dir) < PV_MIN_SECT)
-		return false;
-	(void)snprintf(pattern, sizeof(pattern), "%s/holders/*", dir);
-	if (!glob(pattern, 0, NULL, &holders)) {
-		is_path = has_uuid(holders.gl_pathv[0], "mpath-");
-		globfree(&holders);
-	}
-	return !is_path;
+	(void)cm_sysfs_line(prefix, sizeof(prefix), "%s/dm/uuid", dir);
+	return strcmp(prefix, "LVM-") != 0 && cm_sysfs_number("%s/size", dir) >= PV_MIN_SECT &&
+	       !multipath_is_path(dir);
 }
 
 void disk_watch_start(struct disk_watch *watch, bool (*is_left_out)(const void *ctx, dev_t dev),

@@ -16,6 +16,7 @@
 #include "base/dev_number.h"
 #include "base/hash.h"
 #include "base/sysfs.h"
+#include "lib/device/multipath.h"
 
 #define DIR_BYTES	48U
 #define LEVELS_MAX	16U
@@ -152,6 +153,19 @@ bool lun_id_equal(const struct lun_id *a, const struct lun_id *b)
 		return a->wwid == b->wwid;
 	return a->instance && a->instance == b->instance && a->disk == b->disk &&
 	       a->offset_sect == b->offset_sect;
+}
+
+bool lun_id_is_path_of(dev_t path, dev_t dev)
+{
+	char dir[DIR_BYTES], map_dir[DIR_BYTES], text[PATH_MAX];
+	struct lun_id single, map;
+
+	dir_of(path, dir);
+	if (cm_sysfs_line(text, sizeof(text), "%s/dm/name", dir) || !lun_id_read(path, &single) ||
+	    !lun_id_read(dev, &map) || single.offset_sect != map.offset_sect)
+		return false;
+	dir_of(map.disk, map_dir);
+	return realpath(map_dir, text) && multipath_is_path_of(dir, basename(text));
 }
 
 bool lun_id_is_attached(const struct lun_id *id)

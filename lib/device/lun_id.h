@@ -22,6 +22,8 @@ struct lun_id {
 bool lun_id_read(dev_t dev, struct lun_id *id);
 /* Both are from this node. */
 bool lun_id_equal(const struct lun_id *a, const struct lun_id *b);
+/* Is @path a disk or partition below a multipath map, through which @dev has the same sectors? */
+bool lun_id_is_path_of(dev_t path, dev_t dev);
 /* Does the kernel still have that disk, working or not? */
 bool lun_id_is_attached(const struct lun_id *id);
 

@@ -143,3 +143,31 @@ void multipath_each_at(dev_t dev, multipath_fn *fn, void *ctx)
 	if (!map_visit(dir, fn, ctx))
 		slaves_walk(dir, fn, ctx);
 }
+
+bool multipath_is_map(const char *dir)
+{
+	char uuid[DMDEV_NAME_BYTES];
+
+	return attribute_read(dir, "uuid", uuid) && !strncmp(uuid, "mpath-", 6);
+}
+
+/* A path can have LVs among its holders. */
+bool multipath_is_path_of(const char *dir, const char *map)
+{
+	char pattern[PATH_MAX];
+	bool is_path = false;
+	glob_t holders;
+
+	(void)snprintf(pattern, sizeof(pattern), "%s/{.,..}/holders/%s", dir, map);
+	if (glob(pattern, GLOB_BRACE, NULL, &holders))
+		return false;
+	for (size_t i = 0; !is_path && i < holders.gl_pathc; i++)
+		is_path = multipath_is_map(holders.gl_pathv[i]);
+	globfree(&holders);
+	return is_path;
+}
+
+bool multipath_is_path(const char *dir)
+{
+	return multipath_is_path_of(dir, "*");
+}

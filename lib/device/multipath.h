@@ -33,4 +33,10 @@ void multipath_each(multipath_fn *fn, void *ctx);
 /* Calls @fn for each map at or below @dev, also through partitions and other layers. */
 void multipath_each_at(dev_t dev, multipath_fn *fn, void *ctx);
 
+/* Each takes a folder in sysfs. The partitions of a path count as paths. */
+bool multipath_is_map(const char *dir);
+bool multipath_is_path(const char *dir);
+/* Likewise, but only of the map with the kernel name @map, which is faster. */
+bool multipath_is_path_of(const char *dir, const char *map);
+
 #endif

@@ -34,19 +34,6 @@ const char *multipath_retry(char **cache, const char *name)
 	return line ? line + strlen(key) : "";
 }
 
-static bool is_multipath_member(const char *dir)
-{
-	char pattern[PATH_MAX], uuid[DMDEV_UUID_BYTES];
-	glob_t holders;
-
-	(void)snprintf(pattern, sizeof(pattern), "%s/holders/*", dir);
-	if (glob(pattern, 0, NULL, &holders))
-		return false;
-	(void)cm_sysfs_line(uuid, sizeof(uuid), "%s/dm/uuid", holders.gl_pathv[0]);
-	globfree(&holders);
-	return !strncmp(uuid, "mpath-", 6);
-}
-
 /* Only the controllers of a fabric have these attributes. */
 static void controller_visit(const char *dir, nvme_controller_fn *fn, void *ctx)
 {
@@ -67,7 +54,7 @@ void nvme_controllers_each(const char *dir, nvme_controller_fn *fn, void *ctx)
 	glob_t found;
 
 	(void)snprintf(pattern, sizeof(pattern), "%s/device%s", dir,
-		       is_multipath_member(dir) ? "/nvme*" : "{,/nvme*}");
+		       multipath_is_path(dir) ? "/nvme*" : "{,/nvme*}");
 	if (glob(pattern, GLOB_BRACE, NULL, &found))
 		return;
 	for (size_t i = 0; i < found.gl_pathc; i++)

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* jobs_guards.c - makes the guards of an active mirror follow the I/O deadline of its VG. */
+/*
+ * jobs_guards.c - makes the guards of an active mirror follow the I/O deadline of its VG. The same
+ * swap takes a sub-LV from a single path, which has no failover and no guard, to its multipath map.
+ */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,6 +15,7 @@
 #include "lib/activate/guard.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/peer_releases.h"
+#include "lib/device/lun_id.h"
 #include "lib/mirror/extent_map.h"
 
 #define PEERS_S 30
@@ -32,6 +36,24 @@ static bool is_pv(const void *vg, dev_t dev)
 	return pv_find(vg, dev);
 }
 
+static const struct model_pv *single_path_find(const struct model_vg *vg, dev_t dev)
+{
+	const struct model_pv *pv;
+
+	dm_list_iterate_items(pv, &vg->pvs)
+		if (pv->dev == dev && pv->map)
+			return pv;
+	return NULL;
+}
+
+/* Device numbers are reused, so the model's word is not enough. */
+static dev_t map_of(const void *vg, dev_t dev)
+{
+	const struct model_pv *path = single_path_find(vg, dev);
+
+	return path && lun_id_is_path_of(dev, path->map) ? path->map : 0;
+}
+
 struct sub_review {
 	const struct model_vg *vg;
 	dev_t sub;
@@ -50,11 +72,11 @@ static bool has_io_in_flight(dev_t dev)
 static void pv_review(void *ctx, dev_t dev)
 {
 	struct sub_review *review = ctx;
-	const struct model_pv *pv = pv_find(review->vg, dev);
+	const struct model_pv *pv = pv_find(review->vg, dev) ?: single_path_find(review->vg, dev);
 
 	if (!pv)
 		return;
-	review->is_outdated |= guard_deadline_of(review->sub, dev) != review->deadline_s;
+	review->is_outdated |= pv->map || guard_deadline_of(review->sub, dev) != review->deadline_s;
 	review->is_hung |= pv->sum.is_hung && has_io_in_flight(review->sub);
 }
 
@@ -100,7 +122,8 @@ static int guards_set(struct job_run *run, uint32_t deadline_s, uint32_t *hung,
 	r = record_is_changing(&lv->record) || record_generation(lv->dm_uuid) != lv->generation ?
 		-EAGAIN : work_protect(err);
 	for (uint32_t i = 0; !r && i < MODEL_SUBS_MAX; i++) {
-		struct guard_wish wish = { sub_deadline_s(lv, i, deadline_s), is_pv, lv->vg };
+		struct guard_wish wish = { sub_deadline_s(lv, i, deadline_s), is_pv, lv->vg,
+					   map_of };
 
 		if (outdated & 1U << i)
 			r = guard_table_set(lv->sub[i], &wish, &run->cookie, err);

@@ -81,6 +81,39 @@ static void disk_changed(struct model *model, dev_t dev, bool is_new, const char
 		model->disk_changes++;
 }
 
+/* LVM takes a path for the PV until multipathd has claimed it. */
+static void map_changed(struct model *model, const char *name)
+{
+	const struct model_vg *vg;
+	const struct model_pv *pv;
+	char dir[PATH_MAX];
+
+	(void)snprintf(dir, sizeof(dir), "/sys/class/block/%s", name);
+	if (!multipath_is_map(dir))
+		return;
+	dm_list_iterate_items(vg, &model->vgs) {
+		dm_list_iterate_items(pv, &vg->pvs) {
+			(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(pv->dev),
+				       minor(pv->dev));
+			model->disk_changes += multipath_is_path_of(dir, name);
+		}
+	}
+}
+
+static void map_note(void *has_map, const struct multipath_map *map)
+{
+	(void)map;
+	*(bool *)has_map = true;
+}
+
+static bool has_multipath_map(void)
+{
+	bool has_map = false;
+
+	multipath_each(map_note, &has_map);
+	return has_map;
+}
+
 static const char *uevent_value(const char *event, ssize_t len, const char *key)
 {
 	for (const char *at = event; at < event + len; at += strlen(at) + 1)
@@ -107,9 +140,12 @@ static void uevents_read(struct model *model, int fd)
 		disk_changed(model, makedev(major_nr, minor_nr),
 			     !strncmp(event, "add@", 4) || *uevent_value(event, len, "DM_COOKIE="),
 			     basename(event));
+		map_changed(model, basename(event));
 	}
-	if (errno == ENOBUFS)
+	if (errno == ENOBUFS) {
 		device_changed(model, 0);
+		model->disk_changes += has_multipath_map();
+	}
 }
 
 /* ---- tables ---- */
@@ -176,6 +212,27 @@ static void caches_read(struct model *model)
 }
 
 /* ---- multipath maps ---- */
+
+static dev_t map_of(const struct model_pv *path)
+{
+	const struct model_pv *pv;
+
+	dm_list_iterate_items(pv, &path->vg->pvs)
+		if (*pv->uuid && !pv->is_missing && lun_id_is_path_of(path->dev, pv->dev))
+			return pv->dev;
+	return 0;
+}
+
+/* The devices that tables use, but that LVM no longer lists. */
+static void single_paths_read(struct model *model)
+{
+	struct model_vg *vg;
+	struct model_pv *pv;
+
+	dm_list_iterate_items(vg, &model->vgs)
+		dm_list_iterate_items(pv, &vg->pvs)
+			pv->map = pv->area_count && !*pv->uuid ? map_of(pv) : 0;
+}
 
 static struct model_map *map_read(struct model *model, const char *name, bool is_failing)
 {
@@ -320,8 +377,10 @@ void observe_devices(struct observer *observer)
 		device_changed(model, 0);
 	}
 	failing_maps_read(model);
-	if (observer->ticks % CACHE_TICKS == 0)
+	if (observer->ticks % CACHE_TICKS == 0) {
 		caches_read(model);
+		single_paths_read(model);
+	}
 	/* Writers wait for the reloads, which should not share the processor with this. */
 	dm_list_iterate_items(job, &model->running)
 		is_reloading |= job->kind == JOB_RELOAD && dm_list_empty(&model->maps) &&

@@ -55,6 +55,7 @@ struct model_pv {
 	dev_t dev;			/* the last known one; 0 = none */
 	uint32_t area_count;
 	bool has_cache;
+	dev_t map;			/* if this is a single path: the PV's multipath device */
 	/* From LVM */
 	char uuid[MODEL_UUID_BYTES];	/* "" = it is not listed */
 	bool is_missing;

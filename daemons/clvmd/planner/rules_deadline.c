@@ -27,7 +27,8 @@ void rule_guards(struct plan *plan, struct model_lv *lv)
 
 	input = hash_add(input, plan->model->has_older_node);
 	for (uint32_t i = 0; i < lv->area_count; i++) {
-		is_concerned |= lv->area[i].pv->guard.dev != 0;
+		is_concerned |= lv->area[i].pv->guard.dev || lv->area[i].pv->map;
+		input = hash_add(input, lv->area[i].pv->map);
 		input = hash_add(input, 2U * lv->area[i].pv->sum.is_hung + !*lv->area[i].pv->uuid);
 	}
 	if (is_concerned && is_known && lv_is_active(lv) && !lv->is_changing &&
