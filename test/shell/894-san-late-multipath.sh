@@ -14,6 +14,29 @@ subs_on_path_are() {
 	count=$(on 2 dmsetup table | grep -c '^vg-.* linear 8:') || :
 	[ "$count" = "$1" ] || check_say "$count sub-LVs are on a path"
 }
+paths_of_b() { on 2 "multipathd show paths raw format '%m %d'" | sed -n 's/^b //p'; }
+
+# Nothing shows the end of a search. One that is late only makes the case easier.
+search_force() {
+	on 2 "echo add > /sys/block/$(paths_of_b)/uevent"
+	sleep 20
+}
+
+# path_rejoins COMMAND: it runs while vg/core is on a path that multipathd has given up.
+path_rejoins() {
+	local path
+	path=$(paths_of_b | sed -n 1p)
+	on 2 lvchange -qq -aln vg/core
+	on 2 "multipathd del path $path && : > /etc/multipath/wwids && udevadm settle"
+	printf 'devices { global_filter = [ "a|/%s$|", "a|/mapper/a$|", "r|.*|" ] }\n' "$path" \
+		> "$RIG_DIR/lvmlocal.conf"
+	on 2 'cp /host/lvmlocal.conf /etc/lvm/ && lvchange -qq -aly vg/core'
+	subs_on_path_are 1
+	"$1"
+	on 2 "rm /etc/lvm/lvmlocal.conf && multipathd add path $path"
+	wait_for 10 "the leg on the map" subs_on_path_are 0
+	san_paths_wait b 2
+}
 
 outage_mirror 16M
 on 1 lvcreate -qq -y -m1 --mirrorlog core -L 4M -n core vg
@@ -36,19 +59,11 @@ san_paths_wait b 2
 wait_for 30 "legs on the map" subs_on_path_are 0
 guards_wait 4
 
-echo "== without a deadline, an existing map gains the path, and no disk is new"
+echo "== without a deadline, the map gains a path that is in use, and no disk is new"
 deadline_remove
-on 2 lvchange -qq -aln vg/core
-path=$(on 2 "multipathd show paths raw format '%m %d' | awk '\$1 == \"b\" { print \$2; exit }'")
-on 2 "multipathd del path $path && : > /etc/multipath/wwids && udevadm settle"
-echo "devices { global_filter = [ \"a|/$path\$|\", \"a|/mapper/a\$|\", \"r|.*|\" ] }" \
-	> "$RIG_DIR/lvmlocal.conf"
-on 2 'cp /host/lvmlocal.conf /etc/lvm/ && lvchange -qq -aly vg/core'
-subs_on_path_are 1
-sleep 10	# for the searches that the above has caused
-on 2 "rm /etc/lvm/lvmlocal.conf && multipathd add path $path"
-wait_for 10 "the leg on the map" subs_on_path_are 0
-san_paths_wait b 2
+path_rejoins :
+echo "== the same, after clvmd too has taken that path for the PV"
+path_rejoins search_force
 
 echo "== a path fails"
 san_unplug b 2 1
