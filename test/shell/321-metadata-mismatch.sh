@@ -70,6 +70,7 @@ for disk in a b c d e; do
 	on 1 dd if=/dev/ubd$disk of=/tmp/header-$disk bs=1M count=1 iflag=direct status=none
 done
 while IFS='|' read -ru 3 command alarm; do
+	on 2 lvchange -aln vg/m	# after a refused activation, it joins as soon as it can
 	on 2 "lvm.plain $command"
 	expect_alarm "$alarm"
 	case $command in

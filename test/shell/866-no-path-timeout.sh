@@ -12,13 +12,15 @@ queues() { on_all "dmsetup table $1 | grep -q queue_if_no_path"; }
 clvmd_kill() { on_all 'pkill -KILL -x "clvmd|cm-worker"; while pidof -q clvmd; do sleep .1; done'; }
 conf=/etc/cmirror/cmirror.conf
 
-outage_mirror 32M
-for array in a b; do
-	array_target path-$array "linear /dev/ubd$array $array_offset"
-	array_target $array "multipath 3 queue_if_no_path queue_mode bio 0 1 1 \
-		round-robin 0 1 1 /dev/mapper/path-$array 1"
-done
+# The arrays are maps from the start. Under a running mirror, a new map would be another LUN.
+array_restore() {
+	array_target "path-$1" "linear /dev/ubd$1 $array_offset"
+	array_target "$1" "multipath 3 queue_if_no_path queue_mode bio 0 1 1 \
+		round-robin 0 1 1 /dev/mapper/path-$1 1"
+}
+
 on_all "echo 'devices { global_filter = [ \"r|/path-|\" ] }' > /etc/lvm/lvmlocal.conf"
+outage_mirror 32M
 load_start
 
 echo "by default, I/O waits"
