@@ -17,6 +17,7 @@ static void verb_quiesce(struct host *host, struct ctl_conn *conn, const struct 
 static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_levels(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_room(struct host *host, struct ctl_conn *conn);
+static void verb_access(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_log(struct ctl_conn *conn);
 
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
@@ -42,6 +43,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		verb_rest(host, conn, req);
 	} else if (!strcmp(req->verb, "room")) {
 		verb_room(host, conn);
+	} else if (!strcmp(req->verb, "access")) {
+		verb_access(host, conn, req);
 	} else if (!strcmp(req->verb, "log")) {
 		verb_log(conn);
 	} else if (!strcmp(req->verb, "map") || !strcmp(req->verb, "throttle") ||
@@ -65,7 +68,7 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	} else {
 		ctl_error(conn, -EINVAL, "unknown request \"%.40s\"; known: status, levels, stats, "
 			  "dump, log, report, map, throttle, suspect, preflight, legs, quiesce, "
-			  "rest, room, confirm-off, pin, unpin, legs-status, "
+			  "rest, room, access, confirm-off, pin, unpin, legs-status, "
 			  "legs-watch, legs-failed, legs-reachable, legs-offline, legs-online, "
 			  "witness-remove", req->verb);
 	}
@@ -162,6 +165,19 @@ static void verb_room(struct host *host, struct ctl_conn *conn)
 	if (cmn_check_room(host->cmn, "", &err))
 		ctl_error(conn, -ENOSPC, "%s", node_names_expand(host->clu, err.text).text);
 	else
+		ctl_ok(conn);
+}
+
+/* Could the next table of this log open its devices? */
+static void verb_access(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	const struct mlog *mlog = mlog_named(host, conn, req);
+	struct cm_errmsg err;
+
+	if (mlog && log_copies_check_access(&mlog->ctr, &err))
+		ctl_error(conn, -EACCES, "cmirrord cannot open the log of %s: %s", mlog->subject,
+			  err.text);
+	else if (mlog)
 		ctl_ok(conn);
 }
 

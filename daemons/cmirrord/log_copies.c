@@ -2,6 +2,7 @@
 /* log_copies.c - see log_copies.h. */
 #include "daemons/cmirrord/log_copies.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/epoll.h>
@@ -55,6 +56,22 @@ int log_copies_open(struct log_copies *copies, const struct kabi_ctr *ctr, struc
 	if (ctr->legs.set.count)
 		copies->has_claim =
 			!bdev_open(ctr->dev, O_RDONLY | O_EXCL, &copies->claim_fd, NULL);
+	return 0;
+}
+
+int log_copies_check_access(const struct kabi_ctr *ctr, struct cm_errmsg *err)
+{
+	for_each_leg(nr, log_copies_of(ctr)) {
+		char name[KABI_DEV_MAX];
+		int fd, r;
+
+		log_copy_name(ctr, nr, name);
+		r = bdev_open(name, O_RDWR, &fd, err);
+		if (!r)
+			close(fd);
+		else if (r != -ENODEV)
+			return r;
+	}
 	return 0;
 }
 

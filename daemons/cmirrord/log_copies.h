@@ -30,6 +30,8 @@ void log_copy_name(const struct kabi_ctr *ctr, uint32_t nr, char name[KABI_DEV_M
  */
 int log_copies_open(struct log_copies *copies, const struct kabi_ctr *ctr, struct loop *loop,
 		    loop_fd_fn *ready, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Could log_copies_open() open those that exist? Returns 0, or as bdev_open(). */
+int log_copies_check_access(const struct kabi_ctr *ctr, struct cm_errmsg *err) CM_MUST_CHECK;
 /* False if a device hangs and stays open. */
 bool log_copies_close(struct log_copies *copies, struct loop *loop);
 

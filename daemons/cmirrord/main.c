@@ -207,6 +207,7 @@ static int privileges_drop(struct cm_errmsg *err)
 		CAP_SYS_ADMIN,		/* the kernel's logs, device-mapper, the DLM */
 		CAP_NET_ADMIN,		/* the connector's group */
 		CAP_MKNOD,		/* a device that has no node in /dev (lib/store/bdev.c) */
+		CAP_DAC_OVERRIDE,	/* or one that udev or libvirt has given to a user */
 		CAP_IPC_LOCK, CAP_SYS_RESOURCE,	/* memlock_all() */
 		CAP_SYS_BOOT,		/* to fence this node */
 		-1,

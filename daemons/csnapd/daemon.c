@@ -82,7 +82,8 @@ static int serve(struct daemon *daemon)
 static int process_setup(struct daemon *daemon, struct cm_errmsg *err)
 {
 	static const int capabilities[] = {
-		CAP_SYS_ADMIN, CAP_MKNOD, CAP_IPC_LOCK, CAP_SYS_RESOURCE, -1,
+		CAP_MKNOD, CAP_DAC_OVERRIDE,	/* lib/store/bdev.h */
+		CAP_SYS_ADMIN, CAP_IPC_LOCK, CAP_SYS_RESOURCE, -1,
 	};
 	struct rlimit files;
 	int r = privs_keep(capabilities, err);

@@ -10,8 +10,8 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "lib/activate/pv_sectors.h"
-#include "lib/device/block_stack.h"
 #include "lib/format/sector_record.h"
 
 struct pv_sector {

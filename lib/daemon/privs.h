@@ -13,7 +13,7 @@
 /*
  * Keep the capabilities @caps (CAP_... of linux/capability.h, ended by -1), as far as this process
  * has them; give up all others for good, also for what it executes. It stays root by its user id,
- * for files, sockets and devices that are root's.
+ * for files and sockets that are root's. Block devices need not be: see lib/store/bdev.h.
  *
  * Holds for the calling thread and for what it starts: call it first, before any thread or fork.
  * Returns 0, or -EPERM with @err.

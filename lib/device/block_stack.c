@@ -149,23 +149,8 @@ static bool drops_flushes(const char *path, const void *except)
 
 bool block_stack_drops_flushes(dev_t dev, const char *except)
 {
-	char dir[BLOCK_PATH_BYTES];
+	char dir[64];
 
 	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
 	return any_above(dir, drops_flushes, except);
-}
-
-void block_path(dev_t dev, char path[BLOCK_PATH_BYTES])
-{
-	char link[BLOCK_PATH_BYTES], target[PATH_MAX] = "";
-
-	/* Not /dev/block, whose links come only when udev has read the device. */
-	(void)snprintf(link, sizeof(link), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-	if (!dev || readlink(link, target, sizeof(target) - 1) < 0) {
-		(void)snprintf(path, BLOCK_PATH_BYTES, "[unknown]");
-		return;
-	}
-	(void)snprintf(path, BLOCK_PATH_BYTES, "/dev/%.48s", basename(target));
-	for (char *at = path; (at = strchr(at, '!'));)
-		*at = '/';
 }

@@ -24,8 +24,4 @@ bool block_stack_is_claimed(dev_t dev);
  */
 bool block_stack_drops_flushes(dev_t dev, const char *except);
 
-#define BLOCK_PATH_BYTES 64U
-/* The node of @dev in /dev, or "[unknown]". */
-void block_path(dev_t dev, char path[BLOCK_PATH_BYTES]);
-
 #endif

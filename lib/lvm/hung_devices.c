@@ -14,6 +14,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "base/clock.h"
 #include "base/dev_number.h"
 #include "base/file.h"
@@ -37,7 +38,7 @@
 static bool are_probes_disabled;
 
 struct path {
-	char text[sizeof(HUNG_DIR) + 32];
+	char text[sizeof(HUNG_DIR) + BLOCK_PATH_BYTES];
 };
 
 static struct path path_of(const char *dir, dev_t dev)
@@ -45,6 +46,14 @@ static struct path path_of(const char *dir, dev_t dev)
 	struct path path;
 
 	(void)snprintf(path.text, sizeof(path.text), "%s/%u:%u", dir, major(dev), minor(dev));
+	return path;
+}
+
+static struct path node_of(dev_t dev)
+{
+	struct path path;
+
+	block_path(dev, path.text);
 	return path;
 }
 
@@ -173,7 +182,7 @@ static _Noreturn void probes_run(const dev_t *dev, uint32_t count)
 	_Alignas(PROBE_BYTES) char block[PROBE_BYTES];
 
 	for (uint32_t i = 0; i < count; i++) {
-		int fd = open(path_of("/dev/block", dev[i]).text, O_RDONLY | O_DIRECT);
+		int fd = open(node_of(dev[i]).text, O_RDONLY | O_DIRECT);
 
 		if (fd < 0)
 			continue;
@@ -238,8 +247,7 @@ static bool is_covered(const char *pid, dev_t dev)
 	char path[sizeof(struct path) + 32];
 	struct stat st;
 
-	(void)snprintf(path, sizeof(path), "/proc/%.16s/root%s", pid,
-		       path_of("/dev/block", dev).text);
+	(void)snprintf(path, sizeof(path), "/proc/%.16s/root%s", pid, node_of(dev).text);
 	return !stat(path, &st) && S_ISSOCK(st.st_mode);
 }
 
@@ -267,10 +275,10 @@ void hung_devices_hide(void)
 	if (!(count + covered_count) || !namespace_enter())
 		return;
 	while (covered_count && !getenv(PIN_VARIABLE))
-		(void)umount2(path_of("/dev/block", covered[--covered_count]).text, MNT_DETACH);
+		(void)umount2(node_of(covered[--covered_count]).text, MNT_DETACH);
 	for (uint32_t i = 0; i < count && covered_count < COVERS_MAX; i++)
 		if (!is_covered("self", dev[i]) &&
-		    !mount(COVER_FILE, path_of("/dev/block", dev[i]).text, NULL, MS_BIND, NULL))
+		    !mount(COVER_FILE, node_of(dev[i]).text, NULL, MS_BIND, NULL))
 			covered[covered_count++] = dev[i];
 }
 

@@ -12,6 +12,7 @@
 
 #include <libdevmapper.h>
 
+#include "base/block_path.h"
 #include "base/hash.h"
 #include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
@@ -54,7 +55,7 @@ uint64_t extent_map_hash(const struct mir *mir)
 
 struct label {
 	dev_t dev;
-	char path[40];
+	char path[BLOCK_PATH_BYTES];
 	bool is_readable;
 	char uuid[MIR_UUID_BYTES];	/* "" without a label */
 };
@@ -79,8 +80,7 @@ static const struct label *label_get(dev_t dev)
 	label_count %= LABELS_MAX;
 	label = &labels[label_count++];
 	*label = (struct label){ .dev = dev };
-	(void)snprintf(label->path, sizeof(label->path), "/dev/block/%u:%u", major(dev),
-		       minor(dev));
+	block_path(dev, label->path);
 	fd = hung_device_is_hidden(dev) ? -1 : open(label->path, O_RDONLY | O_DIRECT | O_CLOEXEC);
 	if (fd < 0)
 		return label;

@@ -12,9 +12,10 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
+
 static int number_open(dev_t number, int flags);
 static int path_open(const char *path, int flags);
-static int sysfs_name(dev_t number, char *path, size_t size);
 static int node_open(dev_t number, int flags);
 static int number_check(int fd, dev_t number);
 
@@ -71,18 +72,19 @@ int bdev_size(int fd, uint64_t *size_bytes)
 /* This and the following return a fd or negative errno. */
 static int number_open(dev_t number, int flags)
 {
-	char path[288];
+	char path[BLOCK_PATH_BYTES];
+	struct stat st;
 	int fd;
 
-	if (!sysfs_name(number, path, sizeof(path))) {
-		fd = open(path, flags);
-		if (fd >= 0 && !number_check(fd, number))
-			return fd;
-		if (fd >= 0)
-			close(fd);
-		else if (errno != ENOENT)
-			return -errno;
-	}
+	if (stat(block_path(number, path), &st) || st.st_rdev != number)
+		return node_open(number, flags);
+	fd = open(path, flags);
+	if (fd >= 0 && !number_check(fd, number))
+		return fd;
+	if (fd >= 0)
+		close(fd);
+	else if (errno != ENOENT)
+		return -errno;
 	return node_open(number, flags);
 }
 
@@ -105,32 +107,6 @@ static int path_open(const char *path, int flags)
 		return -ENOTBLK;
 	}
 	return fd;
-}
-
-/* DEVNAME of the device's uevent, as the kernel names the node in devtmpfs. */
-static int sysfs_name(dev_t number, char *path, size_t size)
-{
-	char text[1024], *name;
-	ssize_t got;
-	int fd;
-
-	(void)snprintf(path, size, "/sys/dev/block/%u:%u/uevent", major(number), minor(number));
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return -errno;
-	got = read(fd, text, sizeof(text) - 1);
-	close(fd);
-	if (got <= 0)
-		return -ENOENT;
-	text[got] = 0;
-	name = strstr(text, "DEVNAME=");
-	if (!name)
-		return -ENOENT;
-	name += strlen("DEVNAME=");
-	name[strcspn(name, "\n")] = 0;
-	if ((size_t)snprintf(path, size, "/dev/%s", name) >= size)
-		return -ENAMETOOLONG;
-	return 0;
 }
 
 static int node_open(dev_t number, int flags)

@@ -20,7 +20,7 @@ int bdev_number_parse(const char *text, dev_t *number) CM_MUST_CHECK;
  *
  * A number is opened by the name sysfs gives it, which udev cannot have given to another device in
  * between: the opened file is compared with the number. Without such a name a node of our own is
- * made in /dev for a moment.
+ * made in /dev for a moment. The node may belong to any user, so a daemon needs CAP_DAC_OVERRIDE.
  *
  * @flags   of open(2); O_CLOEXEC is added. A regular file on a filesystem without O_DIRECT is
  * opened without.

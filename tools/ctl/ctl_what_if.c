@@ -6,10 +6,10 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "base/block_path.h"
 #include "base/clock.h"
 #include "base/sysfs.h"
 #include "lib/daemon/paths.h"
-#include "lib/device/block_stack.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_command.h"
 

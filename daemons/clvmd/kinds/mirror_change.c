@@ -190,6 +190,9 @@ static int prepare(struct transaction *t, struct cm_errmsg *err)
 		work_record_fill(t->w->mir, false, &rec);
 		r = origin_lock_query(&rec, &change.is_exclusive, err);
 	}
+	/* After the commit there is no way back, and the mirror would stay suspended. */
+	if (!r && !change.was_plain)
+		r = cmq_check_access(change.before.log_uuid, err);
 	return r ? r : parts_look(t->w);
 }
 

@@ -8,6 +8,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "base/clock.h"
 #include "base/process.h"
 #include "daemons/clvmd/metadata/late_writes.h"
@@ -37,13 +38,12 @@ static bool is_absent(const char *text, const struct vgtext_pv *pv, uint32_t nr)
 static bool writes_hang(const char *pv_uuid)
 {
 	struct pv_binding binding;
-	char path[48];
+	char path[BLOCK_PATH_BYTES];
 	pid_t pid;
 
 	if (!pv_binding_read(pv_key(pv_uuid), &binding))
 		return false;
-	(void)snprintf(path, sizeof(path), "/dev/block/%u:%u", major(binding.dev),
-		       minor(binding.dev));
+	block_path(binding.dev, path);
 	pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT) });
 	if (!pid)
 		_exit(pv_mark_write(path, pv_key(pv_uuid), 0) != 0);

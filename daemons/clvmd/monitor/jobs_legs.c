@@ -7,13 +7,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "lib/activate/activate.h"
 #include "lib/daemon/legs_ctl.h"
-#include "lib/device/block_stack.h"
 #include "lib/device/liveness.h"
 #include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"

@@ -6,6 +6,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/common/format_level.h"
 #include "daemons/clvmd/monitor/jobs.h"
@@ -16,7 +17,6 @@
 #include "lib/activate/target.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/legs_ctl.h"
-#include "lib/device/block_stack.h"
 #include "lib/mirror/extent_map.h"
 
 #define LAYOUT_WAIT_MS	3000U

@@ -359,3 +359,12 @@ int cmq_rest(const char *uuid, bool is_on, struct cm_errmsg *err)
 {
 	return call_on_off("rest", uuid, is_on, err);
 }
+
+int cmq_check_access(const char *uuid, struct cm_errmsg *err)
+{
+	char request[CTL_REQ_MAX] = "access";
+	int r = ctl_req_add(request, sizeof(request), "uuid", uuid) ?:
+		call(request, NULL, NULL, err);
+
+	return r == -EACCES ? r : 0;
+}

@@ -75,6 +75,8 @@ int cmq_quiesce(const char *uuid, bool is_on, struct cm_errmsg *err) CM_MUST_CHE
 /* @is_on: the suspended table of the stock client will not be resumed, whatever the kernel says
  * (cmirrord/rest.c). -EBUSY: too late, its log runs again. */
 int cmq_rest(const char *uuid, bool is_on, struct cm_errmsg *err) CM_MUST_CHECK;
+/* -EACCES if cmirrord says that it could not open the log for a new table; otherwise 0. */
+int cmq_check_access(const char *uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 
 struct cmq_watch {
 	/* A mirror wants a refresh on this node: it needs a resume, was refused one, or has lost a

@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "base/clock.h"
 #include "base/process.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
