@@ -218,6 +218,7 @@ static int privileges_drop(struct cm_errmsg *err)
 		CAP_CHOWN, CAP_FOWNER, CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH,
 		CAP_IPC_LOCK, CAP_SYS_RESOURCE, CAP_SYS_NICE,	/* memory, oom score, priority */
 		CAP_KILL,
+		CAP_SYS_PTRACE,		/* /proc/PID/root, to freeze the mounts of containers */
 		-1,
 	};
 

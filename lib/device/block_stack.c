@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/device/block_stack.h"
 
+#include <errno.h>
 #include <glob.h>
 #include <limits.h>
 #include <linux/dm-ioctl.h>
 #include <mntent.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -153,4 +155,62 @@ bool block_stack_drops_flushes(dev_t dev, const char *except)
 
 	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
 	return any_above(dir, drops_flushes, except);
+}
+
+/* The device whose directory in sysfs is @relative to that of @file, or 0. */
+static dev_t device_beside(const char *file, const char *relative)
+{
+	unsigned int major_nr, minor_nr;
+	char text[32];
+
+	(void)cm_sysfs_line(text, sizeof(text), "%.*s%s/dev", (int)(basename(file) - file), file,
+			    relative);
+	return sscanf(text, "%9u:%9u", &major_nr, &minor_nr) == 2 ? makedev(major_nr, minor_nr) : 0;
+}
+
+/* A loop device is no holder. A path outside /dev may be on a file system that hangs. */
+static bool is_backed_by(const char *backing_file, dev_t dev)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	return cm_sysfs_line(path, sizeof(path), "%s", backing_file) &&
+	       !strncmp(path, "/dev/", 5) && !stat(path, &st) && S_ISBLK(st.st_mode) &&
+	       st.st_rdev == dev;
+}
+
+static int stack_add(struct block_stack *stack, dev_t dev)
+{
+	char pattern[128];
+	glob_t found;
+	dev_t *all;
+	int r;
+
+	for (size_t i = 0; i < stack->count; i++)
+		if (stack->dev[i] == dev)
+			return 0;
+	(void)snprintf(pattern, sizeof(pattern), "/sys/{dev/block/%u:%u/{holders/*/dev,*/partition}"
+		       ",block/loop*/loop/backing_file}", major(dev), minor(dev));
+	r = glob(pattern, GLOB_BRACE, NULL, &found) == GLOB_NOSPACE ? -ENOMEM : 0;
+	for (size_t i = 0; !r && i < found.gl_pathc; i++) {
+		const char *file = found.gl_pathv[i];
+		bool is_loop = !strcmp(basename(file), "backing_file");
+		dev_t above = device_beside(file, is_loop ? ".." : ".");
+
+		if (above && (!is_loop || is_backed_by(file, dev)))
+			r = stack_add(stack, above);
+	}
+	globfree(&found);
+	all = r ? NULL : reallocarray(stack->dev, stack->count + 1, sizeof(*all));
+	if (!all)
+		return -ENOMEM;
+	all[stack->count++] = dev;
+	stack->dev = all;
+	return 0;
+}
+
+int block_stack_list(dev_t dev, struct block_stack *stack)
+{
+	*stack = (struct block_stack){ .dev = NULL };
+	return stack_add(stack, dev);
 }

@@ -8,6 +8,7 @@
 
 #include <sys/types.h>
 
+#include "base/assert.h"
 #include "lib/device/device_filter.h"
 
 /* Do LVM commands read it when they scan for PV labels? */
@@ -23,5 +24,14 @@ bool block_stack_is_claimed(dev_t dev);
  * UUID begins with @except, which may be NULL.
  */
 bool block_stack_drops_flushes(dev_t dev, const char *except);
+
+/* Each device comes before those that it lies on. */
+struct block_stack {
+	size_t count;
+	dev_t *dev;	/* free() it, also after a failure */
+};
+
+/* Lists @dev and all maps, partitions and loop devices above it. 0 or -ENOMEM. */
+int block_stack_list(dev_t dev, struct block_stack *stack) CM_MUST_CHECK;
 
 #endif

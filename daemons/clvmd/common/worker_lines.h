@@ -22,6 +22,7 @@
 #define WORK_NOTE_ABSENT "not active there"
 #define WORK_NOTE_WHOLE	" (the other legs have all data)"	/* follows what is lost */
 #define WORK_NOTE_FROZEN "frozen on all nodes"		/* after "freeze" */
+#define WORK_NOTE_FROZEN_PART "partly frozen on all nodes"	/* the others have to freeze too */
 /* Behind "ready 0" of a commit: the file system is to be frozen before the suspend. */
 #define WORK_NOTE_FREEZE "freeze"
 /* Behind "done 0" of a refresh, first: */

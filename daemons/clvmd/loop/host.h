@@ -85,7 +85,7 @@ struct op_node {
 struct change {
 	char kind[CVW_KIND_BYTES], action[CVW_ACTION_BYTES];	/* as in struct work */
 	uint32_t freeze_count;		/* nodes that were asked to freeze */
-	uint32_t freezer;		/* the node that has frozen for all, or 0 */
+	uint32_t freezer[HOST_NODES_MAX];	/* each of them if it has frozen for others, or 0 */
 	struct lv_change asked;		/* its texts are in @parsed */
 	char parsed[CTL_REQ_MAX];
 	char lost[CVW_TEXT_BYTES];	/* by all nodes, if asked.is_unasked */

@@ -239,10 +239,12 @@ void change_freeze(struct host *h, struct op *op)
 {
 	struct change *c = op->change;
 	struct op_node *next = &op->node[c->freeze_count];
+	const char *note = c->freeze_count ? next[-1].text : "";
+	bool is_frozen = !strcmp(note, WORK_NOTE_FROZEN);
 
-	if (c->freeze_count && !strcmp(next[-1].text, WORK_NOTE_FROZEN))
-		c->freezer = next[-1].nodeid;
-	if (c->freezer || c->freeze_count == op->node_count || c->first->is_aborted) {
+	if (is_frozen || !strcmp(note, WORK_NOTE_FROZEN_PART))
+		c->freezer[c->freeze_count - 1] = next[-1].nodeid;
+	if (is_frozen || c->freeze_count == op->node_count || c->first->is_aborted) {
 		if (arrive(h, op, OP_TRY))
 			suspend_all(c);
 		return;
@@ -261,7 +263,9 @@ static bool is_safe_to_commit(const struct host *h, struct op *op)
 {
 	char text[CVW_TEXT_BYTES];
 
-	if (op->change->freezer && !host_in_view(h, op->change->freezer)) {
+	for (uint32_t i = 0; i < op->change->freeze_count; i++) {
+		if (!op->change->freezer[i] || host_in_view(h, op->change->freezer[i]))
+			continue;
 		failed(op->change, -EAGAIN, "the node that froze the file system has left");
 		return false;
 	}

@@ -15,17 +15,16 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <sys/vfs.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/process.h"
+#include "base/sysfs.h"
 #include "daemons/clvmd/common/record.h"
 #include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/mounts.h"
+#include "lib/device/block_stack.h"
 
 #define SUFFIX		".frozen"
-#define GFS2_MAGIC	0x01161970
 #define FREEZE_WAIT_MS	30000
 #define STATFS_STEP_MS	10
 #define BUSY_TRIES	30	/* GFS2 thaws on the other nodes a moment later */
@@ -33,115 +32,237 @@
 
 struct outcome {
 	int code;
-	bool is_cluster_wide;
+	enum freeze_reach reach;
+};
+
+/* The LV and the devices above it. Only children have one, and they end without freeing it. */
+struct layers {
+	struct block_stack stack;
+	int *fs;	/* for each device: a file on its file system, or -1 */
+	int *held;	/* its locked file fs-MAJOR:MINOR, or -1 */
+};
+
+struct path {
+	char text[512];
 };
 
 static int channel = -1;	/* to the child */
 static int statfs_channel = -1;
 
-static int mount_point_open(const char *process, char *line, dev_t dev)
+static int layers_open(const struct dmdev_info *info, struct layers *layers)
 {
-	struct mount_entry entry;
-	char path[4096 + 64];
-	struct stat st;
-	int fd;
+	int r = block_stack_list(makedev(info->dev.major, info->dev.minor), &layers->stack);
+	size_t count = layers->stack.count;
 
-	if (!mount_entry_parse(line, &entry) || entry.dev != dev || !entry.is_writable)
-		return -1;
-	(void)snprintf(path, sizeof(path), "%.32s/root%.4095s", process, entry.point);
-	fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	if (fd < 0 || (!fstat(fd, &st) && st.st_dev == dev))
-		return fd;
-	(void)close(fd);	/* another mount covers it */
-	return -1;
+	layers->fs = r ? NULL : calloc(2 * count, sizeof(int));
+	if (!layers->fs)
+		return -ENOMEM;
+	layers->held = layers->fs + count;
+	for (size_t i = 0; i < count; i++)
+		layers->fs[i] = layers->held[i] = -1;
+	if (info->open_count)
+		mounts_open(layers->stack.dev, count, layers->fs);
+	return 0;
 }
 
-static int namespace_search(const char *process, dev_t dev)
-{
-	char path[64], *line = NULL;
-	size_t size = 0;
-	FILE *mounts;
-	int fd = -1;
+/* ---- GFS2 ---- */
 
-	(void)snprintf(path, sizeof(path), "%.32s/mountinfo", process);
-	mounts = fopen(path, "re");
-	if (!mounts)
-		return -1;
-	while (fd < 0 && getline(&line, &size, mounts) > 0)
-		fd = mount_point_open(process, line, dev);
-	free(line);
-	(void)fclose(mounts);
-	return fd;
+/* The directory in sysfs of the GFS2 on @dev, or "". */
+static struct path gfs2_dir(dev_t dev)
+{
+	struct path dir = { "" };
+	char wanted[32], id[32];
+	glob_t mounted;
+
+	if (glob("/sys/fs/gfs2/*", GLOB_NOSORT, NULL, &mounted))
+		return dir;
+	(void)snprintf(wanted, sizeof(wanted), "%u:%u", major(dev), minor(dev));
+	for (char **each = mounted.gl_pathv; *each; each++)
+		if (cm_sysfs_line(id, sizeof(id), "%s/id", *each) && !strcmp(id, wanted))
+			(void)snprintf(dir.text, sizeof(dir.text), "%s", *each);
+	globfree(&mounted);
+	return dir;
 }
 
-static ino_t namespace_of(const char *process)
+static bool gfs2_is_frozen(struct path dir)
 {
-	char path[64];
-	struct stat st;
-
-	(void)snprintf(path, sizeof(path), "%.32s/ns/mnt", process);
-	return stat(path, &st) ? 0 : st.st_ino;
+	return *dir.text && cm_sysfs_number("%s/freeze", dir.text);
 }
 
-/* Returns a file on the device's file system, or -1. It may be mounted only in a container. */
-static int file_system_open(const struct dmdev_info *info)
+static void gfs2_thaw_await(const struct dmdev_info *info)
 {
-	dev_t dev = makedev(info->dev.major, info->dev.minor);
-	ino_t own = namespace_of("/proc/self");
-	int fd = namespace_search("/proc/self", dev);
-	glob_t processes;
+	struct block_stack stack;
+	int tries = 0, r = block_stack_list(makedev(info->dev.major, info->dev.minor), &stack);
 
-	if (fd >= 0 || !info->open_count || glob("/proc/[0-9]*", GLOB_NOSORT, NULL, &processes))
-		return fd;
-	for (size_t i = 0; fd < 0 && i < processes.gl_pathc; i++)
-		if (namespace_of(processes.gl_pathv[i]) != own)
-			fd = namespace_search(processes.gl_pathv[i], dev);
-	globfree(&processes);
-	return fd;
+	for (size_t i = 0; !r && i < stack.count; i++)
+		while (gfs2_is_frozen(gfs2_dir(stack.dev[i])) && tries++ < BUSY_TRIES)
+			(void)poll(NULL, 0, BUSY_STEP_MS);
+	free(stack.dev);
 }
 
-static int freeze(int fs)
+/* In a child, because a write can wait for the thaw. The open files keep GFS2 mounted. */
+static void statfs_sync_repeat(const struct dmdev_info *info)
+{
+	struct pollfd end = { .fd = STDIN_FILENO, .events = POLLIN };
+	struct layers layers;
+	bool is_needed = !layers_open(info, &layers);
+
+	while (is_needed) {
+		is_needed = false;
+		for (size_t i = 0; i < layers.stack.count; i++) {
+			struct path dir = gfs2_dir(layers.stack.dev[i]);
+			char path[sizeof(dir.text) + 16];
+			int fd;
+
+			(void)snprintf(path, sizeof(path), "%s/statfs_sync", dir.text);
+			fd = layers.fs[i] >= 0 && *dir.text ? open(path, O_WRONLY | O_CLOEXEC) : -1;
+			if (fd < 0)
+				continue;
+			is_needed |= write(fd, "1", 1) == 1;
+			(void)close(fd);
+		}
+		is_needed = is_needed && !poll(&end, 1, STATFS_STEP_MS);
+	}
+}
+
+/* ---- one file system ---- */
+
+static struct path hold_path(dev_t dev)
+{
+	struct path path;
+
+	(void)snprintf(path.text, sizeof(path.text), RECORD_DIR "/fs-%u:%u", major(dev),
+		       minor(dev));
+	return path;
+}
+
+/* The lock is exclusive while its holder freezes or thaws. */
+static int hold_lock(dev_t dev, struct stat *st)
+{
+	for (int waited_ms = 0; waited_ms < FREEZE_WAIT_MS; waited_ms += BUSY_STEP_MS) {
+		int fd = open(hold_path(dev).text, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+
+		if (fd < 0)
+			return -errno;
+		if ((!flock(fd, LOCK_EX | LOCK_NB) || !flock(fd, LOCK_SH | LOCK_NB)) &&
+		    !fstat(fd, st) && st->st_nlink)
+			return fd;
+		(void)close(fd);
+		(void)poll(NULL, 0, BUSY_STEP_MS);
+	}
+	return -ETIMEDOUT;
+}
+
+static int freeze(int fs, struct path gfs2)
 {
 	for (int tries = 0; ioctl(fs, FIFREEZE, 0); tries++) {
-		if (errno != EBUSY || tries == BUSY_TRIES)
-			return -errno;
+		int r = -errno;
+
+		/* GFS2 is also busy in the last moment of a thaw. */
+		if (r != -EBUSY || !*gfs2.text || gfs2_is_frozen(gfs2) || tries == BUSY_TRIES)
+			return r;
 		(void)poll(NULL, 0, BUSY_STEP_MS);
 	}
 	return 0;
 }
 
-static void report(int code, bool is_cluster_wide)
+/* Sets *@held unless the freeze is the administrator's or another node's, or impossible. */
+static int hold(dev_t dev, int fs, int *held)
 {
-	struct outcome outcome = { code, is_cluster_wide };
+	struct stat st = { .st_size = 0 };
+	int r, fd = hold_lock(dev, &st);
 
+	if (fd < 0)
+		return fd;
+	r = ftruncate(fd, 1) ? -errno : freeze(fs, gfs2_dir(dev));
+	if (!r || st.st_size) {
+		(void)flock(fd, LOCK_SH | LOCK_NB);
+		*held = fd;
+	} else {
+		(void)unlink(hold_path(dev).text);
+		(void)close(fd);
+	}
+	if (r == -EOPNOTSUPP)
+		return syncfs(fs) ? -errno : 0;
+	return r == -EBUSY ? 0 : r;
+}
+
+static void release(dev_t dev, int fs, int held)
+{
+	struct stat st;
+
+	if (held < 0)
+		return;
+	if (!flock(held, LOCK_EX | LOCK_NB) && !fstat(held, &st) && st.st_nlink && st.st_size) {
+		(void)ioctl(fs, FITHAW, 0);
+		(void)unlink(hold_path(dev).text);
+	}
+	(void)close(held);
+}
+
+/* ---- the children ---- */
+
+/* The standard input of a child is the channel. */
+static void report(struct outcome outcome)
+{
 	(void)send(STDIN_FILENO, &outcome, sizeof(outcome), MSG_NOSIGNAL);
 }
 
-/* In the child, whose standard input is the channel. Without @marker it only flushes. */
+static struct outcome layers_freeze(const struct layers *layers)
+{
+	struct outcome outcome = { .reach = FREEZE_LOCAL };
+	size_t count = layers->stack.count;
+
+	for (size_t i = 0; !outcome.code && i < count; i++) {
+		dev_t dev = layers->stack.dev[i];
+		bool is_lv = i == count - 1;
+
+		if (layers->fs[i] >= 0) {
+			outcome.code = hold(dev, layers->fs[i], &layers->held[i]);
+			if (*gfs2_dir(dev).text)
+				outcome.reach = is_lv ? FREEZE_ALL_NODES : FREEZE_SOME_NODES;
+		} else {
+			int r = leg_io_flush((struct mir_dev){ major(dev), minor(dev) });
+
+			/* A map above the LV may have failed, or been removed meanwhile. */
+			outcome.code = is_lv ? r : 0;
+		}
+	}
+	return outcome;
+}
+
 static void freeze_hold(const struct dmdev_info *info, const char *marker)
 {
-	int r, lock, fs = marker ? file_system_open(info) : -1;
-	struct statfs type;
+	int lock = open(marker, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	struct outcome outcome = { .code = 0 };
+	struct layers layers;
 	char byte;
 
-	if (fs < 0) {
-		report(leg_io_flush(info->dev), false);
+	if (lock < 0 || flock(lock, LOCK_EX | LOCK_NB)) {
+		report((struct outcome){ .code = -errno });
 		return;
 	}
-	lock = open(marker, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	if (lock < 0 || flock(lock, LOCK_EX | LOCK_NB) || fstatfs(fs, &type)) {
-		report(-errno, false);
-		return;
-	}
-	r = freeze(fs);
-	if (r == -EOPNOTSUPP)
-		report(syncfs(fs) ? -errno : 0, false);
-	else
-		report(r == -EBUSY ? 0 : r, type.f_type == GFS2_MAGIC);
-	if (!r) {
+	outcome.code = layers_open(info, &layers);
+	if (!outcome.code)
+		outcome = layers_freeze(&layers);
+	report(outcome);
+	if (!outcome.code)
 		(void)!read(STDIN_FILENO, &byte, 1);
-		(void)ioctl(fs, FITHAW, 0);
-	}
+	for (size_t i = layers.fs ? layers.stack.count : 0; i--;)
+		release(layers.stack.dev[i], layers.fs[i], layers.held[i]);
+	(void)unlink(marker);
+}
+
+/* Takes the place of a child that was killed. */
+static void abandoned_release(const struct dmdev_info *info, const char *marker)
+{
+	struct layers layers = { .fs = NULL };
+
+	if (info->exists && layers_open(info, &layers))
+		return;
+	for (size_t i = layers.stack.count; i--;)
+		release(layers.stack.dev[i], layers.fs[i],
+			open(hold_path(layers.stack.dev[i]).text, O_RDWR | O_CLOEXEC));
 	(void)unlink(marker);
 }
 
@@ -151,44 +272,7 @@ static pid_t child_fork(int fd)
 	return process_fork((struct process){ PROCESS_FDS(fd) });
 }
 
-/* Returns the statfs_sync attribute of the GFS2 on @dev, or -1. */
-static int statfs_sync_open(struct mir_dev dev)
-{
-	char wanted[32], path[512];
-	glob_t mounted;
-	int fd = -1;
-
-	if (glob("/sys/fs/gfs2/*", GLOB_NOSORT, NULL, &mounted))
-		return -1;
-	(void)snprintf(wanted, sizeof(wanted), "%u:%u\n", dev.major, dev.minor);
-	for (size_t i = 0; fd < 0 && i < mounted.gl_pathc; i++) {
-		char id[sizeof(wanted)];
-		FILE *file;
-
-		(void)snprintf(path, sizeof(path), "%s/id", mounted.gl_pathv[i]);
-		file = fopen(path, "re");
-		if (!file)
-			continue;
-		(void)snprintf(path, sizeof(path), "%s/statfs_sync", mounted.gl_pathv[i]);
-		if (fgets(id, sizeof(id), file) && !strcmp(id, wanted))
-			fd = open(path, O_WRONLY | O_CLOEXEC);
-		(void)fclose(file);
-	}
-	globfree(&mounted);
-	return fd;
-}
-
-/* In a child, because a write can wait for the thaw. The open file keeps GFS2 mounted. */
-static _Noreturn void statfs_sync_repeat(const struct dmdev_info *info)
-{
-	struct pollfd end = { .fd = STDIN_FILENO, .events = POLLIN };
-	int fd = statfs_sync_open(info->dev);
-	bool is_needed = fd >= 0 && file_system_open(info) >= 0;
-
-	while (is_needed)
-		is_needed = pwrite(fd, "1", 1, 0) == 1 && !poll(&end, 1, STATFS_STEP_MS);
-	_exit(0);
-}
+/* ---- the worker ---- */
 
 void fs_freeze_prepare(const char *dm_uuid)
 {
@@ -198,8 +282,11 @@ void fs_freeze_prepare(const char *dm_uuid)
 
 	if (dmdev_info(dm_uuid, &info, &ignored) || pipe2(ends, O_CLOEXEC))
 		return;
-	if (!child_fork(ends[0]))
+	gfs2_thaw_await(&info);
+	if (!child_fork(ends[0])) {
 		statfs_sync_repeat(&info);
+		_exit(0);
+	}
 	(void)close(ends[0]);
 	statfs_channel = ends[1];
 }
@@ -214,7 +301,8 @@ static struct outcome outcome_wait(void)
 	return outcome;
 }
 
-static int child_run(const char *dm_uuid, const char *marker, bool *is_cluster_wide,
+/* Without @marker, the child only flushes. */
+static int child_run(const char *dm_uuid, const char *marker, enum freeze_reach *reach,
 		     struct cm_errmsg *err)
 {
 	struct outcome outcome = { .code = -EMFILE };
@@ -225,14 +313,17 @@ static int child_run(const char *dm_uuid, const char *marker, bool *is_cluster_w
 		return r;
 	if (!socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair)) {
 		if (!child_fork(pair[1])) {
-			freeze_hold(&info, marker);
+			if (marker)
+				freeze_hold(&info, marker);
+			else
+				report((struct outcome){ .code = leg_io_flush(info.dev) });
 			_exit(0);
 		}
 		(void)close(pair[1]);
 		channel = pair[0];
 		outcome = outcome_wait();
 	}
-	*is_cluster_wide = outcome.is_cluster_wide;
+	*reach = outcome.reach;
 	if (outcome.code)
 		cm_err_set(err, "%s", outcome.code == -ETIMEDOUT ?
 			   "its writes did not complete in time" : cm_strerror(outcome.code));
@@ -248,9 +339,9 @@ static void child_release(void)
 	channel = statfs_channel = -1;
 }
 
-int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err)
+int fs_freeze(const char *dm_uuid, enum freeze_reach *reach, struct cm_errmsg *err)
 {
-	int r = child_run(dm_uuid, record_path(dm_uuid, SUFFIX).text, is_cluster_wide, err);
+	int r = child_run(dm_uuid, record_path(dm_uuid, SUFFIX).text, reach, err);
 
 	if (r)
 		fs_thaw(dm_uuid);
@@ -259,7 +350,7 @@ int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err)
 
 int fs_flush(const char *dm_uuid, struct cm_errmsg *err)
 {
-	bool ignored;
+	enum freeze_reach ignored;
 	int r = child_run(dm_uuid, NULL, &ignored, err);
 
 	if (r)
@@ -277,9 +368,7 @@ void fs_thaw(const char *dm_uuid)
 
 	if (lock >= 0 && !flock(lock, LOCK_EX | LOCK_NB) && !access(marker.text, F_OK) &&
 	    !dmdev_info(dm_uuid, &info, &ignored) && !child_fork(lock)) {
-		if (info.exists)
-			(void)ioctl(file_system_open(&info), FITHAW, 0);
-		(void)unlink(marker.text);
+		abandoned_release(&info, marker.text);
 		_exit(0);
 	}
 	if (lock >= 0)

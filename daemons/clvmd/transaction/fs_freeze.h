@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * fs_freeze.h - freezes the file system on an LV for the length of a change.
+ * fs_freeze.h - freezes the file systems on an LV for the length of a change, also those that lie
+ * on LUKS, partitions or other devices above it.
  *
  * A freeze cannot be interrupted, and may wait for a repair that needs the worker's lock file. A
  * child process therefore does it, and thaws when the worker says so or ends. It holds a lock on
  * the file DM_UUID.frozen meanwhile, so a file without a lock shows that it was killed.
+ *
+ * A file system can span several LVs. The children that need it frozen share a lock on the file
+ * fs-MAJOR:MINOR, and the last of them thaws it. That file is not empty if the freeze is clvmd's.
  */
 #ifndef CM_CLVMD_FS_FREEZE_H
 #define CM_CLVMD_FS_FREEZE_H
@@ -14,17 +18,27 @@
 #include "base/assert.h"
 #include "base/err.h"
 
+/* What a node's freeze does to the other nodes. */
+enum freeze_reach {
+	FREEZE_LOCAL,
+	FREEZE_SOME_NODES,	/* a GFS2 lies above the LV, and so may other file systems */
+	FREEZE_ALL_NODES,	/* the LV itself holds a GFS2 */
+};
+
 /*
- * On every node, before any of them freezes. GFS2 counts free blocks per node, and its freeze does
- * not add them to the total that fsck checks. This has it do so repeatedly until fs_thaw(). Blocks
- * that are allocated in the last moment can still be missing from it.
+ * On every node, before any of them freezes. Waits briefly for GFS2 to thaw, so that one which is
+ * frozen later is so by this change or the administrator.
+ *
+ * GFS2 counts free blocks per node, and its freeze does not add them to the total that fsck checks.
+ * This has it do so repeatedly until fs_thaw(). Blocks that are allocated in the last moment can
+ * still be missing from it.
  */
 void fs_freeze_prepare(const char *dm_uuid);
 /*
- * Writes back the device's page cache, and freezes the file system if it is mounted writable here.
+ * Freezes the file systems that are mounted writable here, and writes back the devices' caches.
  * One that the administrator has frozen stays so. Returns 0, -ETIMEDOUT or another errno.
  */
-int fs_freeze(const char *dm_uuid, bool *is_cluster_wide, struct cm_errmsg *err) CM_MUST_CHECK;
+int fs_freeze(const char *dm_uuid, enum freeze_reach *reach, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Only flushes the device, with the same time limit. Not during a freeze. */
 int fs_flush(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Ends this process's freeze, if any. A thaw needs I/O, so this does not wait for it. */

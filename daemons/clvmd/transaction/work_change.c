@@ -299,13 +299,17 @@ int work_change_alone(const struct record *record, struct cm_errmsg *err)
 
 static int freeze(struct work *w)
 {
+	static const char *const notes[] = {
+		[FREEZE_LOCAL] = "", [FREEZE_SOME_NODES] = WORK_NOTE_FROZEN_PART,
+		[FREEZE_ALL_NODES] = WORK_NOTE_FROZEN,
+	};
+	enum freeze_reach reach = FREEZE_LOCAL;
 	struct cm_errmsg err = { .text = "" };
-	bool is_cluster_wide = false;
-	int r = change.is_active ? fs_freeze(w->dm_uuid, &is_cluster_wide, &err) : 0;
+	int r = change.is_active ? fs_freeze(w->dm_uuid, &reach, &err) : 0;
 
 	if (r)
 		cm_err_wrap(&err, "cannot freeze the file system on %s/%s", w->vg, w->lv);
-	(void)snprintf(w->note, sizeof(w->note), "%s", is_cluster_wide ? WORK_NOTE_FROZEN : "");
+	(void)snprintf(w->note, sizeof(w->note), "%s", notes[reach]);
 	work_say_result("ready", r, w, &err);
 	return r;
 }

@@ -3,6 +3,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +12,13 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
+
+struct mount_entry {
+	unsigned long id;
+	dev_t dev;		/* of the file system, which need not be that of its source */
+	const char *point, *source;
+	bool is_writable;	/* the file system, not this mount of it */
+};
 
 /* mountinfo writes blanks and backslashes as \ooo. */
 static const char *unescape(char *text)
@@ -25,7 +34,8 @@ static const char *unescape(char *text)
 	return text;
 }
 
-bool mount_entry_parse(char *line, struct mount_entry *entry)
+/* In place; the strings point into @line. */
+static bool mount_entry_parse(char *line, struct mount_entry *entry)
 {
 	enum { ID, PARENT, MAJOR, MINOR, ROOT, POINT, COUNT };
 	char *field[COUNT], *source;
@@ -54,7 +64,8 @@ static bool is_on_device(const struct mount_entry *entry, dev_t dev)
 {
 	struct stat st;
 
-	return entry->dev == dev || (!strncmp(entry->source, "/dev/", 5) &&
+	/* Btrfs has an anonymous device. */
+	return entry->dev == dev || (!major(entry->dev) && !strncmp(entry->source, "/dev/", 5) &&
 				     !stat(entry->source, &st) && st.st_rdev == dev);
 }
 
@@ -74,6 +85,74 @@ static bool is_in_mount(int fd, unsigned long id)
 	(void)fclose(info);
 	return is_in;
 }
+
+/* ---- opening ---- */
+
+static int point_open(const char *process, const struct mount_entry *entry)
+{
+	char path[4096 + 64];
+	struct stat st;
+	int fd;
+
+	(void)snprintf(path, sizeof(path), "%.32s/root%.4095s", process, entry->point);
+	fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	if (fd < 0 || is_in_mount(fd, entry->id) || (!fstat(fd, &st) && st.st_dev == entry->dev))
+		return fd;
+	(void)close(fd);	/* another file system covers it */
+	return -1;
+}
+
+static void namespace_search(const char *process, const dev_t *dev, size_t count, int *fd)
+{
+	char path[64], *line = NULL;
+	struct mount_entry entry;
+	size_t size = 0;
+	FILE *mounts;
+
+	(void)snprintf(path, sizeof(path), "%.32s/mountinfo", process);
+	mounts = fopen(path, "re");
+	if (!mounts)
+		return;
+	while (getline(&line, &size, mounts) > 0) {
+		if (!mount_entry_parse(line, &entry) || !entry.is_writable)
+			continue;
+		for (size_t i = 0; i < count; i++)
+			if (fd[i] < 0 && is_on_device(&entry, dev[i]))
+				fd[i] = point_open(process, &entry);
+	}
+	free(line);
+	(void)fclose(mounts);
+}
+
+static ino_t namespace_of(const char *process)
+{
+	char path[64];
+	struct stat st;
+
+	(void)snprintf(path, sizeof(path), "%.32s/ns/mnt", process);
+	return stat(path, &st) ? 0 : st.st_ino;
+}
+
+void mounts_open(const dev_t *dev, size_t count, int *fd)
+{
+	ino_t own = namespace_of("/proc/self");
+	bool has_all = true;
+	glob_t processes;
+
+	for (size_t i = 0; i < count; i++)
+		fd[i] = -1;
+	namespace_search("/proc/self", dev, count, fd);
+	for (size_t i = 0; i < count; i++)
+		has_all &= fd[i] >= 0;
+	if (has_all || glob("/proc/[0-9]*", GLOB_NOSORT, NULL, &processes))
+		return;
+	for (size_t i = 0; i < processes.gl_pathc; i++)
+		if (namespace_of(processes.gl_pathv[i]) != own)
+			namespace_search(processes.gl_pathv[i], dev, count, fd);
+	globfree(&processes);
+}
+
+/* ---- detaching ---- */
 
 static int detach(const struct mount_entry *entry)
 {

@@ -3,18 +3,13 @@
 #ifndef CM_CLVMD_MOUNTS_H
 #define CM_CLVMD_MOUNTS_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
-struct mount_entry {
-	unsigned long id;
-	dev_t dev;		/* of the file system, which need not be that of its source */
-	const char *point, *source;
-	bool is_writable;	/* the file system, not this mount of it */
-};
-
-/* Parses a line of mountinfo in place; the strings point into it. False if it is malformed. */
-bool mount_entry_parse(char *line, struct mount_entry *entry);
+/*
+ * Sets each @fd[i] to a file on the writable file system of @dev[i], or to -1. It may be mounted
+ * only in another mount namespace. Can block for any length of time.
+ */
+void mounts_open(const dev_t *dev, size_t count, int *fd);
 
 /*
  * Detaches each mount of @dev in this mount namespace, like umount -l, and calls @done with 0 or a
