@@ -19,6 +19,7 @@
 #define ALARM_REDUNDANCY_LOST	"redundancy-lost"
 #define ALARM_UNREADABLE	"unreadable"
 #define ALARM_SCRUB		"scrub"
+#define ALARM_SNAPSHOT_SUSPECT	"snapshot-suspect"
 #define ALARM_PLAIN_LVM		"plain-lvm"
 #define ALARM_INACTIVE_STALE	"inactive-stale"
 #define ALARM_METADATA_FORKED	"metadata-forked"

@@ -137,14 +137,36 @@ int scrub_request(const char *dm_uuid, enum scrub_action action, uint64_t source
 	return scrub_exchange(dm_uuid, &record, err);
 }
 
-void scrub_note_repair(const char *dm_uuid)
+static void reply_ignore(void *ctx, uint32_t nodeid, const char *text)
+{
+	(void)ctx;
+	(void)nodeid;
+	(void)text;
+}
+
+int scrub_suspects_send(const char *vg, const char *dm_uuid, const char *action,
+			struct cm_errmsg *err)
+{
+	char request[REPLY_BYTES];
+	int r;
+
+	(void)snprintf(request, sizeof(request), "scrub-suspects %.*s/%.68s %s",
+		       (int)strcspn(vg, "/"), vg, dm_uuid, action);
+	r = scrub_ask(request, reply_ignore, NULL, err);
+	if (r)
+		cm_err_wrap(err, "cannot tag the snapshots that may hold damaged data");
+	return r;
+}
+
+void scrub_note_repair(const char *vg, const char *dm_uuid)
 {
 	struct scrub_record record = scrub_store_read(dm_uuid);
 	struct scrub_state *state = &record.state;
 	struct cm_errmsg ignored;
 
 	if (!scrub_differs(&record) || record_send(dm_uuid, &record, &ignored) ||
-	    scrub_pending(&record) != SCRUB_NONE)
+	    scrub_pending(&record) != SCRUB_NONE ||
+	    scrub_suspects_send(vg, dm_uuid, SCRUB_SUSPECTS_TAG, &ignored))
 		return;
 	state->last.repaired_sect += state->last.differing_sect ?: state->found.differing_sect;
 	state->last.differing_sect = state->found.differing_sect = 0;

@@ -25,7 +25,15 @@ int scrub_mirror_await(const char *name, struct scrub_mirror *mirror,
 int scrub_request(const char *dm_uuid, enum scrub_action action, uint64_t source_id,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* The legs differ: tag the mirror's snapshots, or the one whose store it is. */
+#define SCRUB_SUSPECTS_TAG	"tag"
+/* They are equal: remove the tag from the snapshots that have copied nothing. */
+#define SCRUB_SUSPECTS_REVIEW	"review"
+/* @vg may be followed by a slash and more. See daemons/clvmd/metadata/suspect_snapshots.h. */
+int scrub_suspects_send(const char *vg, const char *dm_uuid, const char *action,
+			struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* The differences of the last scrub count as repaired. A failure leaves them to the next scrub. */
-void scrub_note_repair(const char *dm_uuid);
+void scrub_note_repair(const char *vg, const char *dm_uuid);
 
 #endif

@@ -171,6 +171,7 @@ static const struct {
 	    "it cannot be recovered: lvremove {lv}"),
 	ROW(SNAPSHOT_UNKNOWN, "snapshot-unknown", CRITICAL, FAULT,
 	    "systemctl restart csnapd"),
+	ROW(SNAPSHOT_SUSPECT, "snapshot-suspect", CRITICAL, FAULT, OF_ALARM),
 
 	ROW(POLICY, "policy", WARNING, RISK,
 	    "see cmirrorctl policy {vg}; to correct it: cmirrorctl policy {vg} --apply"),

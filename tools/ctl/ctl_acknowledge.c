@@ -5,9 +5,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/daemon/alarm.h"
 #include "lib/daemon/cluster_request.h"
 #include "lib/daemon/paths.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/suspect.h"
 #include "lib/mirror/redundancy.h"
 #include "tools/common/cmlvm_lock_proxy.h"
 #include "tools/ctl/ctl.h"
@@ -121,6 +123,7 @@ int verb_confirm_off(const struct call *call, struct cm_errmsg *err)
 struct dismissal {
 	struct name_lv name;
 	char option[64];	/* that removes its tag; "" = it has none */
+	const char *subject;
 };
 
 static void tag_find(void *ctx, const struct redundancy *lv)
@@ -134,9 +137,19 @@ static void tag_find(void *ctx, const struct redundancy *lv)
 			       "--deltag=" REDUNDANCY_TAG "%u", lv->legs_wanted);
 }
 
+static void suspect_find(void *ctx, const struct alarm *alarm)
+{
+	struct dismissal *dismissal = ctx;
+
+	if (strcmp(alarm->lv, dismissal->name.text) != 0)
+		return;
+	(void)snprintf(dismissal->option, sizeof(dismissal->option), "--deltag=" SUSPECT_TAG);
+	dismissal->subject = "a suspect snapshot";
+}
+
 static int lv_dismiss(const char *name, struct cm_errmsg *err)
 {
-	struct dismissal dismissal = { name_as_lv(name), "" };
+	struct dismissal dismissal = { name_as_lv(name), "", "lost redundancy" };
 	/* No table depends on a tag, so the VG lock is enough; other nodes may hold the LV's. */
 	const char *const argv[] = { "lvm", "lvchange", "--lockopt=skiplv",
 				     "--config=global/activation=0", dismissal.option,
@@ -145,9 +158,11 @@ static int lv_dismiss(const char *name, struct cm_errmsg *err)
 
 	if (r)
 		return r;
+	if (!*dismissal.option)
+		alarm_each(ALARM_SNAPSHOT_SUSPECT, suspect_find, &dismissal);
 	if (!*dismissal.option) {
-		cm_err_set(err,
-			   "not an LV that has lost redundancy; cmirrorctl status lists those");
+		cm_err_set(err, "not an LV that has lost redundancy, nor a suspect snapshot; "
+			   "cmirrorctl status lists those");
 		return -ENOENT;
 	}
 	cm_err_set(err, "the metadata was not changed");
@@ -156,6 +171,8 @@ static int lv_dismiss(const char *name, struct cm_errmsg *err)
 		return -EIO;
 	r = lvm_cmd_run((char *const *)argv, TIMEOUT_S, NULL, err);
 	lock_proxy_stop();
+	if (!r)
+		printf("%s: the alarm for %s is dismissed.\n", name, dismissal.subject);
 	return r;
 }
 
@@ -198,10 +215,8 @@ int verb_dismiss(const struct call *call, struct cm_errmsg *err)
 		}
 	}
 	for (char **name = call->names; *name; name++) {
-		if (!lv_dismiss(*name, err)) {
-			printf("%s: the alarm for lost redundancy is dismissed.\n", *name);
+		if (!lv_dismiss(*name, err))
 			continue;
-		}
 		fprintf(stderr, "cmirrorctl: %s: %s\n", *name, err->text);
 		code = EXIT_FAILED;
 	}

@@ -284,6 +284,21 @@ static int outvoted_repair(struct check *check, struct cm_errmsg *err)
 	return rounds_run(check, err);
 }
 
+/* Before a repair removes the evidence. */
+static int snapshots_tag(const struct check *check, struct cm_errmsg *err)
+{
+	const char *dm_name = check->mirror->dm_name;
+	struct scrub_mirror mirror;
+	bool differs = false;
+
+	COMPARE_EACH(suspect, &check->compare)
+		differs |= suspect->verdict == COMPARE_DIFFER;
+	if (!differs || !dm_name[real_layer_top_len(dm_name)] ||
+	    !scrub_mirror_find(check->mirror->name, &mirror))
+		return 0;
+	return scrub_suspects_send(mirror.name, mirror.dm_uuid, SCRUB_SUSPECTS_TAG, err);
+}
+
 /* A store's legs are equal only where it is in use. */
 static int store_limit(struct check *check, struct inventory *inventory, struct cm_errmsg *err)
 {
@@ -337,14 +352,14 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 	if (!r)
 		r = rounds_run(&check, err);
 	if (!r && call->repairs)
-		r = outvoted_repair(&check, err);
+		r = snapshots_tag(&check, err) ?: outvoted_repair(&check, err);
 	if (!r)
 		r = excuse(&check, err);
 	if (!r)
 		r = check_conclude(&check, err);
 	if (!r && chosen.leg_count == mirror->leg_count && !report_left_bytes(mirror) &&
 	    scrub_mirror_find(mirror->name, &scrubbed))
-		scrub_note_repair(scrubbed.dm_uuid);
+		scrub_note_repair(scrubbed.name, scrubbed.dm_uuid);
 	inventory_free(&inventory);
 	compare_free(&check.compare);
 	report_free(&check.now);

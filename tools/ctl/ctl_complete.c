@@ -52,6 +52,7 @@ static void dismissable_print(FILE *out)
 
 	DOC_EACH(problem, problems)
 		if (doc_is(problem, "kind", "redundancy-lost") ||
+		    doc_is(problem, "kind", "snapshot-suspect") ||
 		    doc_is(problem, "kind", "vg-missing"))
 			DOC_EACH(name, doc_get(problem, "names"))
 				name_print(out, doc_string(name));

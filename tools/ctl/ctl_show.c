@@ -36,13 +36,16 @@ static bool is_alarm_named(char **names, const struct alarm *alarm)
 	return false;
 }
 
-/* The alarms of a snapshot are raised for its origin. */
-static bool is_origin_alarm(const struct report *report, const struct alarm *alarm)
+/* The alarms about the I/O of a snapshot are raised for its origin. */
+static bool is_snapshot_alarm(const struct report *report, const struct alarm *alarm)
 {
-	REPORT_EACH_SNAPSHOT(snapshot, report)
+	REPORT_EACH_SNAPSHOT(snapshot, report) {
+		if (!strcmp(snapshot->name, alarm->lv))
+			return !strcmp(alarm->kind, ALARM_SNAPSHOT_SUSPECT);
 		if (!strcmp(snapshot->origin, alarm->lv))
 			return !strcmp(alarm->kind, ALARM_IO_HELD) ||
 			       !strcmp(alarm->kind, ALARM_IO_HUNG);
+	}
 	return false;
 }
 
@@ -52,7 +55,7 @@ static void named_alarms_keep(char **names, struct report *report)
 
 	REPORT_EACH_ALARM(alarm, report, NULL)
 		if (report_alarm_mirror(report, alarm) || is_alarm_named(names, alarm) ||
-		    is_origin_alarm(report, alarm))
+		    is_snapshot_alarm(report, alarm))
 			memmove(&report->alarm[count++], alarm, sizeof(*alarm));
 	report->alarm_count = count;
 }

@@ -213,7 +213,7 @@ const struct verb ctl_verbs[] = {
 	 .options = {{OPT_FROM, "the PV of the good leg"}, YES}},
 	{"dismiss", .run = verb_dismiss, .names = NAMES_SOME, .group = GROUP_MAINTAIN,
 	 .arguments = "VG/LV... | VG", .completion = ":dismissable ...",
-	 .summary = "accept that an LV has fewer legs, or that a VG is gone"},
+	 .summary = "accept fewer legs, a suspect snapshot, or a VG that is gone"},
 
 	{"force-activate", .run = verb_force_activate, .names = NAMES_SOME, .group = GROUP_RECOVER,
 	 .arguments = "VG/LV PV | VG", .completion = ":lv|:vg " PVS,

@@ -9,6 +9,7 @@
 #include "daemons/clvmd/kinds/commit_log.h"
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_kind.h"
+#include "daemons/clvmd/metadata/suspect_snapshots.h"
 #include "daemons/clvmd/transaction/work_limits.h"
 #include "lib/activate/new_log.h"
 #include "lib/device/pvdev.h"
@@ -158,8 +159,9 @@ int snapshot_creation_edit(const struct work *w, const struct snapshot_action *a
 {
 	const char *cow = store_find(w, err);
 	char *edited = NULL;
-	int r = !cow ? -EINVAL : mir_edit_snapshot(*text, w->vg, w->lv, cow, action->name,
-						   action->chunk_sect, &edited, err);
+	int r = !cow ? -EINVAL : suspect_creation_edit(w, cow, text, err) ?:
+		mir_edit_snapshot(*text, w->vg, w->lv, cow, action->name, action->chunk_sect,
+				  &edited, err);
 
 	if (r)
 		return r;

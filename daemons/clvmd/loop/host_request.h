@@ -17,6 +17,7 @@
  *	redundancy		work_redundancy.c
  *	scrub-digest VG, scrub-record DM_UUID RECORD	replicas.c
  *	scrub-load		pace.c
+ *	scrub-suspects VG/DM_UUID tag|review	suspect_snapshots.c
  *	snapshot-invalidate VG/DM_UUID	work_snapshot_mark.c
  *	vg-fate VG_UUID		shared_vgs.c
  *	vg-forget VG removed|missing	shared_vgs.c

@@ -12,6 +12,7 @@
 #include "base/hash.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/metadata/metadata_fork.h"
+#include "daemons/clvmd/metadata/suspect_snapshots.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/worker/marks.h"
@@ -362,6 +363,8 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	if (has_lvs)
 		for (const struct dm_config_node *lv = pass.src.lvs->child; lv; lv = lv->sib)
 			lv_tell(&pass, lv);
+	if (run->vg->lockspace)
+		pass.is_complete &= suspect_alarms_update(&pass.src);
 	offline_pvs_tell(&pass);
 	strangers_verify(&pass);
 	job_tell("", (struct fact){ .type = FACT_LVS_END });
@@ -451,6 +454,7 @@ static void alarm_expire(void *ctx, const struct alarm *alarm)
 	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(alarm->lv, "/"), alarm->lv);
 	if ((!strcmp(alarm->kind, ALARM_METADATA_FORKED) && !vg_lockspace_instance(vg)) ||
 	    (!strcmp(alarm->kind, ALARM_DUPLICATE_PV) && !vg_lockspace_instance(vg)) ||
+	    (!strcmp(alarm->kind, ALARM_SNAPSHOT_SUSPECT) && !vg_lockspace_instance(vg)) ||
 	    (!strcmp(alarm->kind, ALARM_UNREADABLE) && !has_unreadable_sector(alarm->dm_uuid)) ||
 	    (!strcmp(alarm->kind, ALARM_NO_DEADLINE) && !lacks_deadline(run->model, alarm)) ||
 	    (!strcmp(alarm->kind, ALARM_TABLE_MISMATCH) &&

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "daemons/clvmd/scrub/discards.h"
 #include "lib/activate/scrub_legs.h"
+#include "lib/daemon/scrub_cluster.h"
 #include "lib/daemon/scrub_reason.h"
 #include "lib/daemon/scrub_summary.h"
 #include "lib/mirror/store_read.h"
@@ -122,6 +123,17 @@ static int begin(struct scrub *scrub)
 	return scrub_publish(scrub);
 }
 
+/* A failure leaves the tags to the next scrub. */
+static void snapshots_review(const struct scrub *scrub)
+{
+	struct cm_errmsg ignored;
+
+	if (scrub->mir->snapshot_count && !scrub_differs(&scrub->record) &&
+	    !scrub->record.state.last.skipped_sect)
+		(void)!scrub_suspects_send(scrub->mir->vg_name, scrub->dm_uuid,
+					   SCRUB_SUSPECTS_REVIEW, &ignored);
+}
+
 static void end(struct scrub *scrub, int r)
 {
 	struct cm_errmsg reason = scrub->err;
@@ -156,6 +168,8 @@ static int windows_run(struct scrub *scrub)
 		if (scrub_must_stop(scrub))
 			break;
 	}
+	if (!r && !scrub_pending(&scrub->record))
+		snapshots_review(scrub);
 	end(scrub, r);
 	return r;
 }

@@ -36,6 +36,7 @@ struct scrub {
 	bool repairs, has_lost_pv, cannot_write;
 	uint32_t incurable_legs;	/* a mask: rewrites are not worth more pauses */
 	uint32_t logged_count;
+	uint64_t tagged_seqno;		/* of the metadata whose snapshots it has tagged, or 0 */
 	struct cm_errmsg err;
 	/* From scrub_look() */
 	struct mir *mir;

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "daemons/clvmd/scrub/scrub.h"
 #include "lib/daemon/ctl.h"
+#include "lib/daemon/scrub_cluster.h"
 #include "lib/mirror/baseline.h"
 
 #define REFRESH_S	600
@@ -250,27 +251,63 @@ static void damage_log(struct scrub *scrub, const struct tally *tally)
 	}
 }
 
+static bool has_snapshots(const struct scrub *scrub)
+{
+	return scrub->mir->snapshot_count || scrub->mir->is_store;
+}
+
+static int snapshots_tag(struct scrub *scrub)
+{
+	int r;
+
+	if (!has_snapshots(scrub) || scrub->tagged_seqno == scrub->mir->seqno)
+		return 0;
+	r = scrub_suspects_send(scrub->mir->vg_name, scrub->dm_uuid, SCRUB_SUSPECTS_TAG,
+				&scrub->err);
+	if (!r)
+		scrub->tagged_seqno = scrub->mir->seqno;
+	return r;
+}
+
+/* A repair also rewrites unused blocks, which harm no snapshot. */
+static int repair_prepare(struct scrub *scrub, struct baseline *baseline)
+{
+	struct tally tally = { .baseline = baseline };
+	int r = has_snapshots(scrub) ? tally_make(scrub, &tally) : 0;
+
+	if (!r && tally.counts.differing_sect && !scrub->tagged_seqno)
+		r = differences_confirm(scrub, &tally);
+	free(tally.noted);
+	return r || !tally.counts.differing_sect ? r : snapshots_tag(scrub);
+}
+
+static int window_repair(struct scrub *scrub, struct baseline *baseline)
+{
+	uint64_t *repaired_sect = &scrub->record.state.found.repaired_sect;
+
+	return repair_prepare(scrub, baseline) ?: scrub_rewrite_outvoted(scrub, repaired_sect) ?:
+	       rounds_run(scrub) ?: scrub_resync_differing(scrub, repaired_sect) ?:
+	       rounds_run(scrub);
+}
+
 static int window_judge(struct scrub *scrub, struct baseline *baseline)
 {
 	struct scrub_counts *found = &scrub->record.state.found;
 	struct tally tally = { .baseline = baseline };
+	uint64_t repaired_before = found->repaired_sect;
 	int r = excuse(scrub);
 
+	/* This scrub may end the alarm. */
+	if (!r && scrub_differs(&scrub->record))
+		r = snapshots_tag(scrub);
 	if (!r && !scrub->record.state.done_sect)
 		r = scrub_rewrite_headers(scrub, found);
 	if (!r)
 		r = scrub_rewrite_unreadable(scrub, &found->repaired_sect);
 	if (!r)
 		r = rounds_run(scrub);
-	if (!r && scrub->repairs) {
-		r = scrub_rewrite_outvoted(scrub, &found->repaired_sect);
-		if (!r)
-			r = rounds_run(scrub);
-		if (!r)
-			r = scrub_resync_differing(scrub, &found->repaired_sect);
-		if (!r)
-			r = rounds_run(scrub);
-	}
+	if (!r && scrub->repairs)
+		r = window_repair(scrub, baseline);
 	if (!r)
 		r = tally_make(scrub, &tally);
 	/* One certain difference decides the result, so later ones are not worth a pause. */
@@ -279,6 +316,12 @@ static int window_judge(struct scrub *scrub, struct baseline *baseline)
 	free(tally.noted);
 	if (r)
 		return r;
+	/* Also for a snapshot that was taken during the repair. The alarm must not wait for it. */
+	if ((tally.counts.differing_sect ||
+	     (scrub->tagged_seqno && found->repaired_sect != repaired_before)) &&
+	    snapshots_tag(scrub))
+		work_say("log %s/%s: %s", scrub->mir->vg_name, scrub->mir->lv_name,
+			 scrub->err.text);
 	damage_log(scrub, &tally);
 	baseline_store(baseline);
 	found->differing_sect += tally.counts.differing_sect;

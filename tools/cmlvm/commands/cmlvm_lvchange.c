@@ -86,7 +86,7 @@ static int resync_live(const struct vg_lv *lv, bool asks, const struct opts *opt
 static int resync_note(const struct vg_lv *lv, const struct opts *opts)
 {
 	if (!opts_has(opts, "test"))
-		scrub_note_repair(lv->dm_uuid);
+		scrub_note_repair(lv->vg, lv->dm_uuid);
 	return STOCK_OK;
 }
 

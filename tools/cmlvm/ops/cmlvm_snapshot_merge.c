@@ -17,6 +17,7 @@
 #include "base/clock.h"
 #include "lib/device/dmdev.h"
 #include "lib/edit/mir_add_snapshot.h"
+#include "lib/metadata/suspect.h"
 #include "lib/mirror/merge_state.h"
 #include "lib/mirror/store_read.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
@@ -490,11 +491,23 @@ static bool needs_cmirror(const struct vg_lv *lv, const struct opts *opts)
 	return model && snapshot_set_find(model, lv->lv, &set);
 }
 
+static bool suspect_refuse(const struct vg_lv *lv, const struct opts *opts)
+{
+	const struct vg_model *model = lv->is_snapshot && !opts_has(opts, "force") ?
+				       metadata_model_quietly(lv->vg, opts) : NULL;
+
+	if (!model || !snapshot_is_suspect(&model->src, lv->lv))
+		return false;
+	(void)fprintf(stderr, "  Cannot merge snapshot %s/%s: it may hold data of a damaged leg. "
+		      "To merge it anyway, add --force.\n", lv->vg, lv->lv);
+	return true;
+}
+
 int snapshot_merge(struct opts *opts)
 {
 	const char *missing = NULL;
 	int code = SNAPSHOT_PASS;
-	bool has_plain = false;
+	bool has_plain = false, has_suspect = false;
 	struct vg_lvs *found;
 	struct lv_path path;
 
@@ -506,10 +519,13 @@ int snapshot_merge(struct opts *opts)
 			missing = opts->positional[arg];
 		for (size_t i = 0; i < found[arg].count; i++) {
 			has_plain |= may_take_over(&found[arg].lv[i], opts);
+			has_suspect |= suspect_refuse(&found[arg].lv[i], opts);
 			if (needs_cmirror(&found[arg].lv[i], opts))
 				code = STOCK_OK;
 		}
 	}
+	if (has_suspect)
+		code = STOCK_FAILED;
 	if (code == STOCK_OK && missing) {
 		(void)fprintf(stderr, "  Failed to find logical volume \"%s\"\n", missing);
 		code = STOCK_FAILED;

@@ -25,6 +25,16 @@ finding_snapshot_invalid() {
 	rm "$RIG_DIR/word-extra"
 }
 
+finding_snapshot_suspect() {
+	snapshot_create 12M
+	rewrite data
+	leg_spoil data_mimage_0 1
+	on 1 cmirrorctl scrub start --wait --repair --from /dev/mapper/b vg/data
+	raised 'may hold data of a damaged leg' 1
+	follow 1 'cmirrorctl dismiss'
+	ended
+}
+
 finding_snapshot_unknown() {
 	snapshot_create 12M
 	daemon_end 2 KILL csnapd
