@@ -145,6 +145,7 @@ static int start(struct attachments *all, struct attachment *attachment)
 	int r = resources_resize(instance, &job->err);	/* it may have grown during the job */
 
 	snap_set_wait(instance->snap, all->store_wait_s * 1000);
+	snap_set_extend_wait(instance->snap, all->extend_wait_s * 1000);
 	instance->loop = all->cluster.loop;
 	instance->clu = all->cluster.clu;
 	memcpy(instance->name, attachment->name, sizeof(instance->name));

@@ -29,7 +29,7 @@ struct attachments {
 	struct cluster cluster;
 	struct helper *helper;
 	struct mark_backend marks;
-	uint32_t give_up_s, store_wait_s;
+	uint32_t give_up_s, store_wait_s, extend_wait_s;
 	bool is_exiting;		/* close all stores, but keep their records */
 
 	struct list list;

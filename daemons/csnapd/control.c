@@ -124,11 +124,47 @@ static int serve_attach(struct control *control, struct ctl_conn *conn, const st
 	return r;
 }
 
-static int resize(struct attachment *attachment, const char *id, struct cm_errmsg *err)
+/* Extensions take turns, so the time that one has taken does not count against the others. */
+static void extend_waits_restart(struct attachments *all)
 {
-	if (!attachment)
-		return not_attached(id, err);
-	return attachment->service ? resources_resize(&attachment->service->instance, err) : 0;
+	struct list *link;
+
+	list_for_each(link, &all->list) {
+		const struct attachment *attachment = list_entry(link, struct attachment, link);
+
+		if (attachment->service)
+			snap_restart_extend_wait(attachment->service->instance.snap);
+	}
+}
+
+static int resize(struct control *control, struct attachment *attachment, const char *id,
+		  struct cm_errmsg *err)
+{
+	struct service *service = attachment ? attachment->service : NULL;
+	struct snap_status before, after;
+	int r;
+
+	if (!service)
+		return attachment ? 0 : not_attached(id, err);
+	snap_status(service->instance.snap, &before);
+	r = resources_resize(&service->instance, err);
+	snap_status(service->instance.snap, &after);
+	if (before.is_full && after.own_store_chunks > before.own_store_chunks)
+		extend_waits_restart(control->attachments);
+	return r;
+}
+
+static int overflow(struct attachment *attachment, const struct ctl_req *req, struct cm_errmsg *err)
+{
+	uint64_t store_chunks = 0;
+
+	if (ctl_req_get_u64(req, "store_chunks", UINT64_MAX, &store_chunks, err) == -EINVAL)
+		return -EINVAL;
+	if (attachment && attachment->service) {
+		snap_overflow(attachment->service->instance.snap, store_chunks);
+		attachment->service->instance.is_due = true;
+	}
+	return 0;
 }
 
 static int serve_by_id(struct control *control, struct ctl_conn *conn, const struct ctl_req *req,
@@ -148,7 +184,9 @@ static int serve_by_id(struct control *control, struct ctl_conn *conn, const str
 		return -EINVAL;
 	attachment = attachment_find(control->attachments, id);
 	if (!strcmp(req->verb, "resize")) {
-		reply(conn, resize(attachment, id, err), err);
+		reply(conn, resize(control, attachment, id, err), err);
+	} else if (!strcmp(req->verb, "overflow")) {
+		reply(conn, overflow(attachment, req, err), err);
 	} else if (!strcmp(req->verb, "wait")) {
 		waiter_add(control, conn, id, CONTROL_CONNECTED, timeout_s);
 	} else {
@@ -170,7 +208,7 @@ void control_request(void *ctx, struct ctl_conn *conn, const struct ctl_req *req
 	} else if (!strcmp(req->verb, "attach")) {
 		r = serve_attach(ctx, conn, req, &err);
 	} else if (!strcmp(req->verb, "detach") || !strcmp(req->verb, "wait") ||
-		   !strcmp(req->verb, "resize")) {
+		   !strcmp(req->verb, "resize") || !strcmp(req->verb, "overflow")) {
 		r = serve_by_id(ctx, conn, req, &err);
 	} else {
 		cm_err_set(&err, "unknown request \"%.40s\"", req->verb);

@@ -159,6 +159,7 @@ static int start(struct daemon *daemon, const struct daemon_options *options, st
 	daemon->control.attachments = all;
 	all->give_up_s = conf.no_path_timeout_s;
 	all->store_wait_s = conf.snapshot_store_wait_s;
+	all->extend_wait_s = conf.snapshot_extend_wait_s;
 	all->cluster.loop = daemon->loop;
 	all->cluster.provider = options->provider;
 	all->cluster.allow_no_fencing = conf.allow_no_fencing;

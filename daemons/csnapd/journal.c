@@ -55,6 +55,9 @@ uint64_t journal_run(struct journal *journal, const struct instance *instance,
 		instance_log(instance, status->store_unreadable ? LG_WARN : LG_INFO,
 			     "this node %s read the snapshot store",
 			     status->store_unreadable ? "cannot" : "can again");
+	if (status->is_full && !journal->is_full)
+		instance_log(instance, LG_WARN, "the store is full, and writes to %s/%s wait for "
+			     "its extension", instance->store.vg, instance->store.origin);
 	if (status->health == SNAP_INVALID && journal->health != SNAP_INVALID)
 		instance_log(instance, LG_ERR,
 			     "the snapshot is invalid: %s. Remove it with lvremove.",
@@ -62,6 +65,7 @@ uint64_t journal_run(struct journal *journal, const struct instance *instance,
 	if (status->health == SNAP_VALID)
 		log_usage(journal, instance, status);
 	journal->server = status->server;
+	journal->is_full = status->is_full;
 	journal->health = status->health;
 	journal->store_unreadable = status->store_unreadable;
 	return log_problem(journal, instance, problem);

@@ -9,7 +9,7 @@
 struct journal {
 	uint32_t server;
 	enum snap_health health;
-	bool store_unreadable;
+	bool is_full, store_unreadable;
 	uint64_t usage_step;
 	uint64_t warn_ms;	/* when the current problem has lasted long enough; 0 = none */
 };

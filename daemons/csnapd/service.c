@@ -201,6 +201,7 @@ void service_status(const struct service *service, struct csnapd_status *status)
 		.is_connected = service->agent.is_connected,
 		.is_unreadable = core->store_unreadable,
 		.is_hung = service->io.is_hung,
+		.is_full = core->is_full,
 		.exceptions = core->exceptions,
 		.used_chunks = core->used_chunks,
 		.store_chunks = core->store_chunks,

@@ -27,6 +27,7 @@ void conf_defaults(struct conf *conf)
 			      .log_format = 2,
 			      .scrub_percent = 3,
 			      .notify = NOTIFY_CONF_DEFAULTS,
+			      .snapshot_extend_wait_s = 120,
 			      .snapshot_store_wait_s = 10,
 			      .self_fence = CONF_FENCE_REBOOT,
 			      .repair_delay_s = CONF_REPAIR_DELAY_S};
@@ -150,7 +151,8 @@ static int key_refuse(const char *key, struct cm_errmsg *err)
 		   "daemon_return_timeout, log_format, no_path_timeout, notify_delay, notify_mail, "
 		   "notify_mail_from, notify_program, notify_sendmail, notify_timeout, "
 		   "preferred_pv_tag, proxy_witness, repair_delay, "
-		   "resync_min_rate, scrub_percent, self_fence, snapshot_store_wait", key);
+		   "resync_min_rate, scrub_percent, self_fence, snapshot_extend_wait, "
+		   "snapshot_store_wait", key);
 	return -EINVAL;
 }
 
@@ -193,6 +195,8 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 	}
 	if (!strcmp(key, "no_path_timeout"))
 		return u32_apply(node, 86400, &conf->no_path_timeout_s, err);
+	if (!strcmp(key, "snapshot_extend_wait"))
+		return u32_apply(node, 86400, &conf->snapshot_extend_wait_s, err);
 	if (!strcmp(key, "snapshot_store_wait"))
 		return u32_apply(node, 86400, &conf->snapshot_store_wait_s, err);
 	if (!strcmp(key, "resync_min_rate"))

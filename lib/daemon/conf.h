@@ -40,6 +40,7 @@ struct conf {
 	uint32_t repair_delay_s;		/* repair_delay = seconds, 0 = never */
 	bool is_repair_delay_set;		/* then degraded mirrors are repaired too */
 	uint32_t log_format;			/* log_format = 1|2: the newest to use */
+	uint32_t snapshot_extend_wait_s;	/* snapshot_extend_wait = seconds */
 	uint32_t snapshot_store_wait_s;		/* snapshot_store_wait = seconds */
 	uint32_t no_path_timeout_s;		/* no_path_timeout = seconds, 0 = never */
 	uint32_t resync_min_kib_s;		/* resync_min_rate = KiB/s, 0 = none */

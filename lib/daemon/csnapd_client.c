@@ -2,6 +2,7 @@
 /* csnapd_client.c - the client functions of csnapd_ctl.h. */
 #include "lib/daemon/csnapd_ctl.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -50,6 +51,15 @@ int csnapd_wait(const char *path, const char *id, uint32_t timeout_s, struct cm_
 int csnapd_resize(const char *path, const char *id, struct cm_errmsg *err)
 {
 	return call_for_store(path, "resize", id, 0, err);
+}
+
+int csnapd_overflow(const char *path, const char *id, uint64_t store_chunks, struct cm_errmsg *err)
+{
+	char request[CSNAPD_ID_CHARS + 64];
+
+	(void)snprintf(request, sizeof(request), "overflow store=%.64s store_chunks=%" PRIu64, id,
+		       store_chunks);
+	return call(path, request, REPLY_S, NULL, NULL, err);
 }
 
 const char *csnapd_record_path(const char *id, const char *suffix, char path[CSNAPD_PATH_BYTES])

@@ -50,6 +50,7 @@ struct csnapd_status {
 	bool is_connected;		/* this node's kernel, to the server */
 	bool is_starting;		/* just attached, so it need not have a server yet */
 	bool is_unreadable, is_hung;	/* the store, on this node */
+	bool is_full;			/* writes wait for an extension */
 	uint64_t exceptions, used_chunks, store_chunks;
 	uint64_t memory_bytes;
 	uint64_t requests, copies, commits;	/* served by this node */
@@ -77,6 +78,9 @@ int csnapd_wait(const char *path, const char *id, uint32_t timeout_s,
 int csnapd_detach(const char *path, const char *id, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The -cow device has grown on this node. csnapd also reads the size when it restarts. */
 int csnapd_resize(const char *path, const char *id, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The store cannot be extended beyond @store_chunks: invalidate it if writes wait for that here. */
+int csnapd_overflow(const char *path, const char *id, uint64_t store_chunks,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
 
 typedef void csnapd_status_fn(void *ctx, const struct csnapd_status *status);
 /* Calls @fn for each attached store. */

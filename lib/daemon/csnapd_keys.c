@@ -43,6 +43,7 @@ static const struct field fields[] = {
 	FIELD("starting", FLAG, is_starting),
 	FIELD("unreadable", FLAG, is_unreadable),
 	FIELD("hung", FLAG, is_hung),
+	FIELD("full", FLAG, is_full),
 	FIELD("exceptions", U64, exceptions),
 	FIELD("used_chunks", U64, used_chunks),
 	FIELD("store_chunks", U64, store_chunks),

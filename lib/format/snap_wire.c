@@ -10,6 +10,7 @@
 #define FLAG_MARK_WRITTEN	2u
 #define FLAG_STORE_FAILED	4u
 #define FLAG_FAILS_READS	8u
+#define FLAG_FULL		16u
 
 static void prefix_encode(struct buf_wr *wr, uint32_t magic)
 {
@@ -40,6 +41,7 @@ void snap_announce_encode(uint8_t buf[SNAP_ANNOUNCE_BYTES], const struct snap_an
 	wr_u32(&wr, (announce->store_unreadable ? FLAG_STORE_UNREADABLE : 0) |
 		    (announce->store_failed ? FLAG_STORE_FAILED : 0) |
 		    (announce->fails_reads ? FLAG_FAILS_READS : 0) |
+		    (announce->is_full ? FLAG_FULL : 0) |
 		    (announce->mark_written ? FLAG_MARK_WRITTEN : 0));
 	wr_u64(&wr, announce->view_nr);
 	wr_u64(&wr, announce->store_chunks);
@@ -69,6 +71,7 @@ int snap_announce_decode(const uint8_t *buf, size_t len_bytes, struct snap_annou
 	got.store_unreadable = flags & FLAG_STORE_UNREADABLE;
 	got.store_failed = flags & FLAG_STORE_FAILED;
 	got.fails_reads = flags & FLAG_FAILS_READS;
+	got.is_full = flags & FLAG_FULL;
 	got.mark_written = flags & FLAG_MARK_WRITTEN;
 	got.view_nr = rd_u64(&rd);
 	got.store_chunks = rd_u64(&rd);

@@ -42,6 +42,7 @@ struct snap_announce {
 	bool store_unreadable;
 	bool store_failed;	/* although this node is not cut off */
 	bool fails_reads;	/* while the store is away */
+	bool is_full;		/* writes wait at this server for an extension */
 	bool mark_written;	/* begun and finished within this membership */
 	uint64_t view_nr;
 	uint64_t store_chunks;

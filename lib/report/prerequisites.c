@@ -83,6 +83,6 @@ enum finding_id setting_finding(const char *key)
 {
 	/* A difference in these defeats the setting, or keeps a node from rejoining. */
 	return is_among(key, "allow_no_fencing proxy_witness cluster_name crypto_cipher "
-			"crypto_hash authkey transport two_node use_lvmlockd") ?
+			"crypto_hash authkey transport two_node use_lvmlockd snapshot_autoextend") ?
 	       FINDING_SETTINGS_CONFLICT : FINDING_SETTINGS_DIFFER;
 }

@@ -51,8 +51,9 @@ static void health_set(struct report_snapshot *snapshot, const struct csnapd_sta
 	} else if (!status->is_starting && (!status->server || !status->is_connected)) {
 		snapshot->health = SNAPSHOT_HEALTH_NO_SERVER;
 		problem = status->problem;
-	} else if (report_snapshot_fill_level(snapshot)) {
+	} else if (status->is_full || report_snapshot_fill_level(snapshot)) {
 		snapshot->health = SNAPSHOT_HEALTH_FILLING;
+		problem = status->is_full ? "its store is full" : "";
 	}
 	report_text(snapshot->problem, sizeof(snapshot->problem), problem);
 }
@@ -154,8 +155,12 @@ bool report_snapshot_advice(const struct report_snapshot *snapshot, struct advic
 			    snapshot->is_local ? "clvmd" : "csnapd");
 	switch (snapshot->health) {
 	case SNAPSHOT_HEALTH_FILLING:
-		FORMAT(advice->text, "the snapshot is %u%% full, and becomes invalid at 100%%",
-		       (unsigned int)report_snapshot_percent(snapshot));
+		if (*problem)
+			FORMAT(advice->text, "%s; writes to %s wait for its extension", problem,
+			       origin);
+		else
+			FORMAT(advice->text, "the snapshot is %u%% full, and becomes invalid at "
+			       "100%%", (unsigned int)report_snapshot_percent(snapshot));
 		return true;
 	case SNAPSHOT_HEALTH_NO_SERVER:
 		FORMAT(advice->text, "no connection to a snapshot server, so writes to %s may "

@@ -64,10 +64,11 @@ int snap_client_input(struct snap *snap, uint32_t client, const uint8_t *buf, si
 	return r;
 }
 
-static void allocate_range(struct snap *snap, struct snap_request *request)
+static void allocate_range(struct snap *snap, struct snap_request *request, bool *is_full)
 {
 	for (; request->allocated < request->count; request->allocated++) {
-		uint64_t store_chunk = snap_allocate(snap, request->chunk + request->allocated);
+		uint64_t store_chunk = snap_allocate(snap, request->chunk + request->allocated,
+						     is_full);
 
 		if (!store_chunk)
 			return;
@@ -76,9 +77,10 @@ static void allocate_range(struct snap *snap, struct snap_request *request)
 	}
 }
 
-void snap_clients_allocate(struct snap *snap)
+bool snap_clients_allocate(struct snap *snap)
 {
 	uint32_t first = snap->client_turn;
+	bool is_full = false;
 
 	for (uint32_t n = 0; n < snap->client_end; n++) {
 		uint32_t index = (first + n) % snap->client_end;
@@ -86,11 +88,12 @@ void snap_clients_allocate(struct snap *snap)
 		uint64_t before = snap->allocated;
 
 		for (uint32_t i = 0; i < client->request_count; i++)
-			allocate_range(snap, &client->request[i]);
+			allocate_range(snap, &client->request[i], &is_full);
 		/* Clients take turns at a full backlog. */
 		if (snap->allocated != before)
 			snap->client_turn = index + 1;
 	}
+	return is_full;
 }
 
 void snap_clients_rewind(struct snap *snap)

@@ -11,19 +11,17 @@ static uint64_t next_free_chunk(const struct snap *snap)
 	return snap_next_data_chunk(snap, snap->backlog[last].store_chunk);
 }
 
-uint64_t snap_allocate(struct snap *snap, uint64_t chunk)
+uint64_t snap_allocate(struct snap *snap, uint64_t chunk, bool *is_full)
 {
-	uint64_t store_chunk = exception_find(&snap->table, chunk), limit;
+	uint64_t store_chunk = exception_find(&snap->table, chunk);
 	uint32_t chunk_sect = snap->config.chunk_sect;
 
 	if (store_chunk || snap->allocated - snap->committed == SNAP_BACKLOG_SECT / chunk_sect)
 		return store_chunk;
 
 	store_chunk = next_free_chunk(snap);
-	limit = snap_common_store_chunks(snap);
-	/* The entry that ends the list must fit too. */
-	if (store_chunk >= limit || snap_area_chunk(chunk_sect, snap->allocated + 1) >= limit) {
-		snap_set_health(snap, SNAP_FAILED, SNAP_CAUSE_FULL);
+	if (!snap_has_room(snap, store_chunk)) {
+		*is_full = true;
 		return 0;
 	}
 	exception_insert(&snap->table, chunk, store_chunk);

@@ -138,6 +138,7 @@ bool snap_announce_next(struct snap *snap, struct snap_effect *effect)
 		.store_unreadable = snap_store_unreadable(snap),
 		.store_failed = snap_store_failed(snap),
 		.fails_reads = snap->outage.fails_reads,
+		.is_full = snap_is_full(snap),
 		.mark_written = !snap->mark.is_writing && snap->mark.view_nr == group->view_nr,
 		.view_nr = group->view_nr,
 		.store_chunks = snap->store_chunks,

@@ -106,12 +106,13 @@ static bool has_unannounced_commits(const struct snap *snap)
 bool snap_wants_tick(const struct snap *snap)
 {
 	return snap->metadata.retry_ticks || snap->outage.result || snap_is_successor(snap) ||
-	       has_unannounced_commits(snap);
+	       has_unannounced_commits(snap) || snap_is_full(snap);
 }
 
 void snap_tick(struct snap *snap)
 {
 	snap_outage_tick(snap);
+	snap_shortage_tick(snap);
 	if (snap->metadata.retry_ticks)
 		snap->metadata.retry_ticks--;
 	if (snap_is_successor(snap))
@@ -144,8 +145,7 @@ static bool stop_next(struct snap *snap, struct snap_effect *effect)
 
 static bool run_next(struct snap *snap, struct snap_effect *effect)
 {
-	if (snap_is_serving(snap))
-		snap_clients_allocate(snap);
+	snap_shortage_update(snap, snap_is_serving(snap) && snap_clients_allocate(snap));
 	return snap_outage_next(snap, effect) || snap_metadata_next(snap, effect) ||
 	       snap_copy_next(snap, effect) || snap_election_next(snap, effect);
 }
@@ -174,11 +174,14 @@ void snap_status(const struct snap *snap, struct snap_status *status)
 		.cause = snap->cause,
 		.store_unreadable = snap_store_unreadable(snap),
 		.store_is_away = snap_store_failed(snap) && server && server->last.store_unreadable,
+		.is_full = snap->role == SNAP_SERVER ? snap_is_full(snap) :
+						       server && server->last.is_full,
 		.server = snap->group.server,
 		.member_count = snap->group.member_count,
 		.exceptions = is_ahead ? snap->committed : snap->group.exceptions,
 		.used_chunks = is_ahead ? snap->used_chunks : snap->group.used_chunks,
 		.store_chunks = snap_common_store_chunks(snap),
+		.own_store_chunks = snap->store_chunks,
 		.memory_bytes = sizeof(*snap) + 2 * (uint64_t)snap_chunk_bytes(snap) +
 				exception_table_bytes(&snap->table),
 		.requests = snap->requests,

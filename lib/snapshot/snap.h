@@ -95,12 +95,14 @@ struct snap_status {
 	enum snap_cause cause;		/* if not SNAP_VALID */
 	bool store_unreadable;		/* on this node */
 	bool store_is_away;		/* for the server too: snapshot reads should fail */
+	bool is_full;			/* writes wait at the server for an extension */
 	uint32_t server;		/* node id; 0: none */
 	uint32_t member_count;
 	uint32_t member[SNAP_NODES_MAX];
 	uint64_t exceptions;
 	uint64_t used_chunks;		/* including the header and metadata, as in Data% */
 	uint64_t store_chunks;		/* the smallest size that a member has */
+	uint64_t own_store_chunks;
 	uint64_t memory_bytes;
 	uint64_t requests, copies, commits;	/* served by this node */
 };
@@ -111,6 +113,12 @@ int snap_create(const struct snap_config *config, struct snap **out,
 void snap_destroy(struct snap *snap);
 /* How long a write waits for a failing store before the snapshot is given up. At first 0. */
 void snap_set_wait(struct snap *snap, uint32_t wait_ms);
+/* How long a write waits for the extension of a full store, which then overflows. At first 0. */
+void snap_set_extend_wait(struct snap *snap, uint32_t wait_ms);
+/* That wait begins anew, because the extension has been queued behind another one. */
+void snap_restart_extend_wait(struct snap *snap);
+/* No extension will come. Ignored unless a write waits here, and the status has @store_chunks. */
+void snap_overflow(struct snap *snap, uint64_t store_chunks);
 /* Before the first event: the kernel fails reads while @store_is_away. Others count as writes. */
 void snap_set_fails_reads(struct snap *snap);
 /* This node's store device has grown. Errors as above, and -EINVAL if it is smaller. */

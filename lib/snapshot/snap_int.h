@@ -75,6 +75,12 @@ struct snap_outage {
 	uint64_t exceptions;		/* when that wait began */
 };
 
+struct snap_shortage {
+	bool is_full;		/* in the last round of allocations, a write found no room */
+	uint32_t waited_ticks, wait_ticks;	/* of such writes, and their limit */
+	uint64_t store_chunks;	/* when that wait began */
+};
+
 struct snap_copy {
 	bool is_busy;
 	uint64_t first;		/* exception index */
@@ -113,6 +119,7 @@ struct snap {
 	struct snap_mark mark;
 	struct snap_metadata metadata;
 	struct snap_outage outage;
+	struct snap_shortage shortage;
 
 	/* Exceptions are indexed in the order of allocation: committed <= issued <= allocated. */
 	struct exception_table table;
@@ -156,6 +163,11 @@ static inline bool snap_is_serving(const struct snap *snap)
 	       snap->metadata.end_is_durable && snap->metadata.header == SNAP_HEADER_LABELED;
 }
 
+static inline bool snap_is_full(const struct snap *snap)
+{
+	return snap->shortage.is_full && snap_is_serving(snap) && !snap->is_stopping;
+}
+
 /* A killed server keeps the lock while its writes hang, so a candidate may wait for ever. */
 static inline bool snap_is_successor(const struct snap *snap)
 {
@@ -182,8 +194,11 @@ bool snap_mark_next(struct snap *snap, struct snap_effect *effect);
 bool snap_announce_next(struct snap *snap, struct snap_effect *effect);
 
 /* copyout.c */
-/* Returns the chunk's place in the store, allocating one if needed; 0 if that has to wait. */
-uint64_t snap_allocate(struct snap *snap, uint64_t chunk);
+/*
+ * Returns the chunk's place in the store, allocating one if needed; 0 if that has to wait. Sets
+ * @is_full if it waits for a larger store.
+ */
+uint64_t snap_allocate(struct snap *snap, uint64_t chunk, bool *is_full);
 /* The exceptions below this index have their data in the store. */
 uint64_t snap_copied(const struct snap *snap);
 bool snap_copy_next(struct snap *snap, struct snap_effect *effect);
@@ -201,8 +216,14 @@ void snap_outage_begin(struct snap *snap, enum snap_io_result result);
 void snap_outage_tick(struct snap *snap);
 bool snap_outage_next(struct snap *snap, struct snap_effect *effect);
 
+/* shortage.c */
+bool snap_has_room(const struct snap *snap, uint64_t store_chunk);
+void snap_shortage_update(struct snap *snap, bool is_full);
+void snap_shortage_tick(struct snap *snap);
+
 /* clients.c */
-void snap_clients_allocate(struct snap *snap);
+/* Returns whether a request waits for a larger store. */
+bool snap_clients_allocate(struct snap *snap);
 void snap_clients_rewind(struct snap *snap);
 
 static inline bool snap_has_io(const struct snap *snap)

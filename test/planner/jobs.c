@@ -160,6 +160,7 @@ static int volume_act(struct volume *volume, enum job_kind kind)
 		break;
 	case JOB_EXTEND:
 		usage->store_sect *= 2;
+		usage->is_full = false;
 		break;
 	case JOB_PRUNE:
 		volume->snapshot_count = volume->listing.snapshot_count;

@@ -382,8 +382,17 @@ static void snapshots(void)
 	mirror->store.is_served_here = false;
 	STARTS(EXTEND, 50, "", "only on the server");
 	mirror->store.is_served_here = true;
-	node.lvm.is_monitoring = false;
-	STARTS(EXTEND, 60, "", "not with monitoring off");
+	node.lvm.autoextend.threshold = 100;
+	STARTS(EXTEND, 60, "", "not with the policy off");
+	volume_fill_store(mirror, 100);
+	STARTS(EXTEND, 65, "61!", "for a full store, whatever the settings are");
+
+	begin(1);
+	jobs[JOB_EXTEND].result = -EIO;
+	volume_fill_store(mirror, 71);
+	STARTS(EXTEND, 20, "1.1 3.2 7.3 15.4", "ever more slowly while it fails");
+	volume_fill_store(mirror, 100);
+	STARTS(EXTEND, 30, "21! 23.1! 27.2!", "at once again when writes wait");
 
 	begin(1);
 	volume_fill_store(mirror, 0);

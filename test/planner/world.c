@@ -44,11 +44,13 @@ void volume_use_format1(struct volume *volume)
 	volume->generation++;
 }
 
-/* The planner does not link a snapshot to its origin, so one volume plays both. */
+/* One volume plays both the snapshot and its origin. */
 void volume_fill_store(struct volume *volume, uint64_t percent)
 {
 	volume->store = (struct lv_store){ .is_served_here = true,
-					   .usage = { 8, 1U << 30, 100000, percent * 1000 } };
+					   .usage = { 8, 1U << 30, 100000, percent * 1000,
+						      percent == 100 } };
+	memcpy(volume->store.origin, volume->record.dm_uuid, sizeof(volume->store.origin));
 }
 
 static void generation_begin(struct volume *volume)

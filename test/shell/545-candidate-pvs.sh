@@ -30,7 +30,9 @@ full_domain() {
 	snapshot $pv/a $pv/c
 	fill 1 data new
 	exhaust c d
-	on 1 lvextend -L+4M vg/snap 2>&1 | has 'not mirrored'
+	check_refusal 1 'With --force.*its mirror' lvextend -L+4M vg/snap
+	store_is_on snap a c
+	on 1 lvextend --force -L+4M vg/snap 2>&1 | has 'not mirrored'
 	store_is_on snap a
 	holds 2 snap old
 }
@@ -40,7 +42,7 @@ full_first_leg() {
 	snapshot $pv/a $pv/c
 	fill 1 data new
 	exhaust a b
-	on 2 lvextend -L+4M vg/snap 2>&1 | has 'not mirrored'
+	on 2 lvextend --force -L+4M vg/snap 2>&1 | has 'not mirrored'
 	store_is_on snap c
 	holds 1 snap old
 }
@@ -64,7 +66,8 @@ moving_store() {
 	on 1 cmirrorctl resync pause vg/snap
 	on 1 pvmove -b -n snap $pv/c $pv/d
 	check_refusal 1 "$advice" lvextend -L+4M vg/snap $pv/d:0-1
-	on 1 lvextend -L+4M vg/snap 2>&1 | has 'aborted to make room'
+	check_refusal 1 'With --force.*its move' lvextend -L+4M vg/snap
+	on 1 lvextend --force -L+4M vg/snap 2>&1 | has 'aborted to make room'
 	store_is_on snap a c d
 }
 
@@ -72,7 +75,7 @@ refused_extension() {
 	snapshot $pv/a $pv/c
 	exhaust a b
 	on 1 cmirrorctl leg offline @west
-	check_refusal 1 'Insufficient|share' lvextend -L+4M vg/snap
+	check_refusal 1 'Insufficient|share' lvextend --force -L+4M vg/snap
 	store_is_on snap a c
 	all_online
 }

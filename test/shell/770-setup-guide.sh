@@ -17,6 +17,7 @@ scene_is_built() {
 	wait_for 20 "a doctor without warnings" setup_doctor_is_content
 	on_all 'cmp /host/corosync.conf /etc/corosync/corosync.conf.before-setup &&
 		cmp /host/lvm.conf /etc/lvm/lvm.conf.before-setup &&
+		lvmconfig activation/snapshot_autoextend_threshold | grep =70 &&
 		[ "$(stat -c %a /etc/dlm/dlm.conf /etc/corosync/authkey | uniq)" = 600 ] &&
 		[ "$(stat -c %a /etc/fstab /etc/corosync/corosync.conf | uniq)" = 644 ]'
 	nobody_fenced

@@ -8,7 +8,8 @@
 . "$RIG_SRC/test/shell/lib/csnap.sh"
 
 on 1 'modprobe dm-log-cmirror && mkdir -p /etc/cmirror &&
-	echo "no_path_timeout = 11" > /etc/cmirror/cmirror.conf && csnapd --cluster local'
+	printf "%s\n" "no_path_timeout = 11" "snapshot_extend_wait = 2" > /etc/cmirror/cmirror.conf
+	csnapd --cluster local'
 memory_is_unlocked() { on 1 "grep 'VmLck:\s*0 kB' /proc/\$(cat /run/csnapd.pid)/status"; }
 memory_is_unlocked
 stores_define 5
@@ -35,7 +36,7 @@ bg_wait idle 20
 logged 1 'vg/s1: rejected .*too many unauthenticated'
 equal "$(grep -c 'vg/s1: rejected' "$RIG_DIR/log/syslog-1")" 1
 
-echo "A store fills up, is extended, and overflows"
+echo "A store fills up, is extended, and overflows when no further extension comes in time"
 at 1 attach 5
 at 1 write_chunks 5 0 14
 logged 1 'vg/s5: the snapshot is 80% full'
@@ -45,6 +46,7 @@ at 1 write_chunks 5 14 14
 at 1 unchanged 5
 at 1 write_chunks 5 28 14
 value_is 1 5 cause full
+logged 1 'vg/s5: the store is full, and writes .* wait'
 logged 1 'vg/s5: the snapshot is invalid'
 
 echo "Only a hung store is given up, not a suspended one or one whose origin waits"

@@ -90,7 +90,7 @@ policy_test() {
 	echo "== without room for a mirror"
 	on 1 lvcreate -y -m0 -an -Zn -l 100%PVS -n filler vg $pv/b
 	on 1 lvcreate -s -L 4M -n tight vg/data 2>&1 | has WARNING
-	on 1 lvextend -L 12M vg/grows 2>&1 | has WARNING
+	on 1 lvextend --force -L 12M vg/grows 2>&1 | has WARNING
 	store_is_on grows a
 	word_check vg/grows new 8 2
 	on 1 lvremove -y vg/filler vg/tight vg/grows

@@ -35,6 +35,8 @@ void daemon_start(struct node *node)
 	}
 	CHECK(!snap_create(&config, &node->daemon.core, NULL), "the geometry is accepted");
 	snap_set_wait(node->daemon.core, world.is_patient ? UINT32_MAX : random_below(4000));
+	snap_set_extend_wait(node->daemon.core,
+			     world.extension == EXTENSION_LATE ? random_below(4000) : UINT32_MAX);
 	snap_set_fails_reads(node->daemon.core);
 	cluster_join(node);
 }

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "test/lib/tap.h"
 
@@ -24,7 +25,7 @@ static struct schedule {
 
 /* How often each fault hit a server in each step of a copy (0) or a metadata write (1). */
 static uint64_t coverage[FAULTS][2][IO_STEPS];
-static uint64_t outcomes[SNAP_CAUSE_COUNT];
+static uint64_t outcomes[SNAP_CAUSE_COUNT], saved_by_extension;
 
 void violation(const char *rule)
 {
@@ -53,13 +54,29 @@ static void load_store_size(struct node *node)
 		      "a store can grow");
 }
 
-static void extend_store(void)
+static void extend_store(uint32_t most_chunks)
 {
 	for_each_node(node)
 		if (node->awaits_fencing || !node->kernel.server ||
 		    daemon_status(node).member_count != world.node_end - world.node)
 			return;
-	world.store_chunks += random_below(world.origin_chunks + 17 - world.store_chunks);
+	world.store_chunks += random_below(MIN(most_chunks,
+					       world.origin_chunks + 17 - world.store_chunks));
+}
+
+/* clvmd looks at the store. Its refusals can be outdated, or concern a store that has room. */
+static void monitor(const struct node *node)
+{
+	struct snap_status status = daemon_status(node);
+	bool is_refused = world.extension == EXTENSION_REFUSED ||
+			  (world.extension == EXTENSION_COMES && world.may_invalidate);
+
+	if (status.role != SNAP_SERVER)
+		return;
+	world.has_waited |= status.is_full;
+	snap_overflow(node->daemon.core, status.store_chunks - (status.is_full && !is_refused));
+	if (status.is_full && world.extension == EXTENSION_COMES)
+		extend_store(world.origin_chunks / 2);
 }
 
 static void power_off(struct node *node)
@@ -117,7 +134,7 @@ static void random_fault(void)
 	if (!(schedule.fault_kinds >> fault & 1))
 		return;
 	if (fault == EXTEND) {
-		extend_store();
+		extend_store(UINT32_MAX);
 		return;
 	}
 	if (world.lock_holder && random_below(3))
@@ -157,6 +174,8 @@ static void step(bool with_load)
 	world.step++;
 	if (!random_below(schedule.repair_interval))
 		repair(node);
+	if (!random_below(64))
+		monitor(node);
 	if (!node->is_up || (schedule.stalled >> (node->id * 3 + part) & 1))
 		return;
 	if (with_load && !random_below(6))
@@ -179,7 +198,8 @@ static void create_world(uint64_t seed)
 		/* Too small, and often with a metadata area near its end. */
 		world.store_chunks = random_below(2) ? 256 + random_below(5) :
 						       3 + random_below(world.origin_chunks);
-		world.may_invalidate = true;
+		world.extension = random_below(EXTENSION_KINDS);
+		world.may_invalidate = world.extension != EXTENSION_COMES;
 	}
 	for (uint32_t i = 0; i < world.origin_chunks; i++)
 		world.origin[i] = world.snapshot[i] = ++world.last_value;
@@ -247,6 +267,7 @@ static void run(uint64_t seed)
 	cause = daemon_status(world.node).cause;
 	CHECK(cause < SNAP_CAUSE_BAD_MAGIC, "no crash damages the store");
 	outcomes[cause] += daemon_runs(world.node);
+	saved_by_extension += world.has_waited && !world.may_invalidate;
 	for_each_node(node)
 		daemon_forget(node);
 }
@@ -262,6 +283,8 @@ static void check_coverage(void)
 					fewest = coverage[fault][kind][at];
 	OK(fewest, "each fault hit a server in each step of a copy-out, at least %" PRIu64 " times",
 	   fewest);
+	OK(saved_by_extension, "in %" PRIu64 " runs, an extension saves a full store",
+	   saved_by_extension);
 	for (enum snap_cause cause = SNAP_CAUSE_NONE; cause <= SNAP_CAUSE_ORIGIN_ERROR; cause++)
 		OK(outcomes[cause], "%" PRIu64 " runs end with: %s", outcomes[cause],
 		   snap_cause_text(cause));

@@ -93,7 +93,12 @@ struct node {
 	struct kernel kernel;
 };
 
+/* What happens when writes wait for a full store. */
+enum extension { EXTENSION_COMES, EXTENSION_REFUSED, EXTENSION_LATE, EXTENSION_KINDS };
+
 struct world {
+	enum extension extension;
+	bool has_waited;		/* for an extension */
 	uint64_t seed, random, step, view_nr, last_value;
 	struct node node[NODES_MAX], *node_end, *lock_holder;
 	bool both_sides_quorate;	/* as with corosync's two_node */

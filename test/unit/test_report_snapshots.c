@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* Snapshots, from csnapd's status to every output of cmirrorctl; and the autoextend policy. */
+/* Snapshots, from csnapd's status to every output of cmirrorctl. */
 #include <string.h>
 
-#include "lib/lvm/autoextend.h"
 #include "lib/report/snapshots.h"
 #include "test/lib/tap.h"
 #include "tools/ctl/ctl.h"
@@ -55,6 +54,9 @@ static void test_usage(void)
 	status.used_chunks = status.store_chunks = 1029;
 	given(&status, "filling", PLUGIN_WARNING);
 	IS_INT(report_snapshot_fill_level(&snapshot), 95, "the last level");
+	status.is_full = true;
+	given(&status, "filling", PLUGIN_WARNING);
+	shows("writes to vg/data wait for its extension");
 }
 
 static void test_failures(void)
@@ -91,31 +93,10 @@ static void test_mirror_names(void)
 	}
 }
 
-static void test_autoextend(void)
-{
-	static const struct {
-		struct autoextend_policy policy;
-		uint64_t store_sect, used_sect, want_sect;
-	} cases[] = {
-		{ { 70, 20 }, 1000, 700, 0 },	  { { 70, 20 }, 1000, 701, 1200 },
-		{ { 70, 20 }, 1000, 980, 1401 },  { { 10, 20 }, 1000, 500, 0 },
-		{ { 100, 20 }, 1000, 1000, 0 },	  { { 70, 0 }, 1000, 900, 0 },
-		{ { 70, 20 }, 8240, 8240, 0 },	  { { 70, INT64_MAX }, 8000, 7000, 8240 },
-	};
-
-	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
-		struct store_usage usage = { 8, 8192, cases[i].store_sect, cases[i].used_sect };
-
-		IS_U64(autoextend_size_sect(&cases[i].policy, &usage), cases[i].want_sect,
-		       "autoextend %zu", i);
-	}
-}
-
 int main(void)
 {
 	test_usage();
 	test_failures();
 	test_mirror_names();
-	test_autoextend();
 	return tap_done();
 }

@@ -139,19 +139,26 @@ static void test_timeouts(void)
 	OK(is_ordered, "the order of the limits holds for every plan");
 }
 
+static const char *with_lvmlockd(const char *text)
+{
+	return setting_put_lvm(text, "global", "use_lvmlockd = 1");
+}
+
 static void test_settings(void)
 {
 	IS_STR(setting_put("a = 1 # why\nb = 2", "a = 1"), "a = 1 # why\nb = 2", "the same value");
 	IS_STR(setting_put("a=1\n# a = 3\nab=4\na=2\n", "a=5"), "a=1\n# a = 3\nab=4\na=5\n",
 	       "the last setting counts");
 	IS_STR(setting_put("b = 2", "a = 1"), "b = 2\na = 1\n", "a file without a last newline");
-	IS_STR(setting_use_lvmlockd("global {\n\t# use_lvmlockd is\n\t# use_lvmlockd = 0\n}\n"),
+	IS_STR(with_lvmlockd("global {\n\t# use_lvmlockd is\n\t# use_lvmlockd = 0\n}\n"),
 	       "global {\n\t# use_lvmlockd is\n\tuse_lvmlockd = 1\n}\n", "Debian's lvm.conf");
-	IS_STR(setting_use_lvmlockd("global {\nuse_lvmlockd=0\n# use_lvmlockd = 0\n}\n"),
+	IS_STR(with_lvmlockd("global {\nuse_lvmlockd=0\n# use_lvmlockd = 0\n}\n"),
 	       "global {\n\tuse_lvmlockd = 1\n# use_lvmlockd = 0\n}\n", "a setting, not a comment");
-	IS_STR(setting_use_lvmlockd("global { a = 1 }\n"),
+	IS_STR(with_lvmlockd("global { a = 1 }\n"),
 	       "global {\n\tuse_lvmlockd = 1\n a = 1 }\n", "a section in one line");
-	IS_STR(setting_use_lvmlockd(NULL), "global {\n\tuse_lvmlockd = 1\n}\n", "no lvm.conf");
+	IS_STR(with_lvmlockd(NULL), "global {\n\tuse_lvmlockd = 1\n}\n", "no lvm.conf");
+	IS_STR(setting_put_lvm("global {\n}\nlog {\n\t# a = 70\n\t# a = 100\n}\n", "log", "a = 70"),
+	       "global {\n}\nlog {\n\t# a = 70\n\ta = 70\n}\n", "after the file's example");
 	IS_STR(setting_fence_devices("log_debug=1\nenable_fencing=0\n\nfence_all x\n", "device\n"),
 	       "log_debug=1\ndevice\n", "dlm.conf keeps its other settings");
 	IS_STR(setting_fstab_device("#/dev/a /srv x\n/dev/b /srv/d x\n/dev/c\t/srv/ x\n", "/srv"),

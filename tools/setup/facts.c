@@ -198,9 +198,12 @@ static void corosync_add(json_t *facts, const char *text)
 static json_t *lvm_add(json_t *facts, const char *name, const struct answer *answer)
 {
 	json_auto_t *conf = pairs_of(answer[ASK_LVM_CONF].text, "\n");
+	const char *threshold = doc_text(conf, "snapshot_autoextend_threshold");
 	json_t *pvs = json_object();
 
 	doc_set(facts, "uses_lvmlockd", json_boolean(doc_is(conf, "use_lvmlockd", "1")));
+	doc_set(facts, "extends_snapshots",
+		json_boolean(strtol(threshold, NULL, 10) < 100));
 	doc_set(facts, "has_devices_file",
 		json_boolean(doc_is(conf, "use_devicesfile", "1") &&
 			     !access("/etc/lvm/devices/system.devices", F_OK)));
@@ -257,7 +260,8 @@ static void commands_add(json_t *facts, const json_t *request)
 					 "for p in $0; do echo $p=$(command -v $p); done",
 					 words_of(doc_get(request, "programs"))),
 		[ASK_LVM_CONF] = PROGRAM(LVM_PATH, "lvmconfig", "--typeconfig", "full",
-					 "global/use_lvmlockd", "devices/use_devicesfile"),
+					 "global/use_lvmlockd", "devices/use_devicesfile",
+					 "activation/snapshot_autoextend_threshold"),
 		[ASK_PVS] = LVM_REPORT("pvs", PV_FIELDS),
 		[ASK_LVS] = LVM_REPORT("lvs", "vg_name,lv_name,lv_tags"),
 	};

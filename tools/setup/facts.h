@@ -20,7 +20,7 @@
  *	mounts			the type of file system at each mount point
  *	addresses, resolved	the set of its own; an array for each name
  *	cluster, members, listed	of the running corosync: its name, and two counts of nodes
- *	has_module, uses_lvmlockd, has_devices_file, needs_restart, lvm_error
+ *	has_module, uses_lvmlockd, extends_snapshots, has_devices_file, needs_restart, lvm_error
  *	pacemaker_owns_locks	see lib/daemon/pacemaker.h
  *	watchdog		device, and its kernel module or ""
  *	vg			if visible: lock_args, the set tags, and lvs with the tags of each

@@ -61,18 +61,18 @@ const char *setting_put(const char *text, const char *line)
 	       line_replace(text, start, line);
 }
 
-const char *setting_use_lvmlockd(const char *text)
+const char *setting_put_lvm(const char *text, const char *section, const char *setting)
 {
-	static const char line[] = "\tuse_lvmlockd = 1";
-	const char *global = line_find(text, "global", false);
-	const char *start = line_find(text, "use_lvmlockd", false);
+	const char *line = text_printf("\t%s", setting), *key = first_word(setting);
+	const char *head = line_find(text, section, false);
+	const char *start = line_find(text, key, false);
 
-	if (!global)
-		return setting_append(text, text_printf("global {\n%s\n}", line));
-	start = start ?: line_find(text, "use_lvmlockd", true);
-	if (start > global)
+	if (!head)
+		return setting_append(text, text_printf("%s {\n%s\n}", section, line));
+	start = start ?: line_find(text, key, true);
+	if (start > head)
 		return line_replace(text, start, line);
-	start = strchr(global, '{');
+	start = strchr(head, '{');
 	return !start ? text : text_printf("%.*s\n%s%s%s", (int)(start + 1 - text), text, line,
 					   start[1] == '\n' ? "" : "\n", start + 1);
 }

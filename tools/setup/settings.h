@@ -14,8 +14,8 @@
 const char *setting_get(const char *text, const char *key);
 /* @text with @line in place of the settings of the same key, or else at its end. */
 const char *setting_put(const char *text, const char *line);
-/* lvm.conf with global/use_lvmlockd = 1. */
-const char *setting_use_lvmlockd(const char *text);
+/* lvm.conf with @setting, which is "key = value", in @section. No other section has that key. */
+const char *setting_put_lvm(const char *text, const char *section, const char *setting);
 /*
  * dlm.conf with the lines @device for SETTING_FENCE_DEVICE, and with fencing turned on. Other
  * devices stay if the file already has this one, because they were then added after setup.

@@ -52,6 +52,18 @@ static const char *dlm_conf_of(const struct layout *layout, const struct layout_
 	return setting_fence_devices(facts_file(node->facts, DLM_CONF), devices);
 }
 
+/* A setting in lvmlocal.conf overrides these, so an administrator can keep the extension off. */
+static const char *lvm_conf_of(const struct layout_node *node)
+{
+	const char *text = facts_file(node->facts, LVM_CONF);
+
+	if (!doc_flag(node->facts, "uses_lvmlockd"))
+		text = setting_put_lvm(text, "global", "use_lvmlockd = 1");
+	if (!doc_flag(node->facts, "extends_snapshots"))
+		text = setting_put_lvm(text, "activation", "snapshot_autoextend_threshold = 70");
+	return text;
+}
+
 /* The daemons compare these settings, so a new node starts from those of the cluster. */
 static const char *cmirror_conf_of(const struct layout *layout, const struct layout_node *node)
 {
@@ -153,9 +165,7 @@ void steps_add_config(struct steps *steps)
 	const struct layout *layout = steps->layout;
 
 	EACH_OF(node, layout, node)
-		if (!doc_flag(node->facts, "uses_lvmlockd"))
-			step_add_file(steps, node, LVM_CONF,
-				      setting_use_lvmlockd(facts_file(node->facts, LVM_CONF)));
+		step_add_file(steps, node, LVM_CONF, lvm_conf_of(node));
 	EACH_OF(node, layout, node)
 		step_add_file(steps, node, CM_CONF_FILE, cmirror_conf_of(layout, node));
 	EACH_OF(node, layout, node)

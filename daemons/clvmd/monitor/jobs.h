@@ -37,7 +37,8 @@ job_fn job_mirror_stores;	/* the end of job_finish(), in jobs_snapshots.c */
 job_fn job_autostart;						/* jobs_autostart.c */
 job_fn job_eviction;						/* jobs_eviction.c */
 job_fn job_shared_vgs;						/* jobs_lvm.c */
-job_fn job_extend, job_unmount, job_prune, job_relock;		/* jobs_snapshots.c */
+job_fn job_extend;						/* jobs_extend.c */
+job_fn job_unmount, job_prune, job_relock;			/* jobs_snapshots.c */
 job_fn job_local_stores, job_held_store, job_find_store, job_end_merge;
 job_fn job_queue_limits;					/* jobs_limits.c */
 job_fn job_guards, job_drop_move, job_releases;			/* jobs_guards.c */

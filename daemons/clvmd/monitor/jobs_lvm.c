@@ -31,8 +31,7 @@ int job_settings(struct job_run *run)
 		/* "remove" is LVM's default, so it does not show a wish for a repair. */
 		.replaces_legs = fault_policy_replaces(
 			dm_config_tree_find_str(config, FAULT_POLICY_LEG, "remove")),
-		.autoextend = { dm_config_tree_find_int64(config, AUTOEXTEND_THRESHOLD, 100),
-				dm_config_tree_find_int64(config, AUTOEXTEND_PERCENT, 0) },
+		.autoextend = autoextend_policy_of(config),
 	} });
 	dm_config_destroy(config);
 	return 0;

@@ -29,22 +29,6 @@
 #define EXTEND_TIMEOUT_S	600
 #define CHANGE_TIMEOUT_S	300
 
-int job_extend(struct job_run *run)
-{
-	char name[2 * CVW_NAME_BYTES];
-	char *const argv[] = { (char *)"lvextend", (char *)"--use-policies", name, NULL };
-	struct cm_errmsg err;
-	int r;
-
-	(void)snprintf(name, sizeof(name), "%s/%s", run->lv->vg->name, run->lv->listing.name);
-	r = lvm_cmd_run_at(CMLVM_PATH, argv, EXTEND_TIMEOUT_S, NULL, &err);
-	if (r)
-		cm_err_set(&run->note, "cannot extend snapshot %s, retrying: %s", name, err.text);
-	else
-		cm_err_set(&run->note, "snapshot %s was extended by policy", name);
-	return r;
-}
-
 static int store_mirror(const struct mir *store, struct cm_errmsg *err)
 {
 	uint32_t mirrors = vg_policy_snapshot_mirrors(vg_policy_of(mir_vg_tags(store)));

@@ -237,8 +237,11 @@ static void on_store(void *ctx, const struct csnapd_status *status)
 		.is_unreadable = status->is_unreadable && status->health == SNAP_VALID,
 		.usage = { .chunk_sect = store->chunk_sect, .origin_sect = store->origin_sect,
 			   .store_sect = status->store_chunks * store->chunk_sect,
-			   .used_sect = status->used_chunks * store->chunk_sect },
+			   .used_sect = status->used_chunks * store->chunk_sect,
+			   .is_full = status->is_full },
 	};
+	(void)snprintf(lv->store.origin, sizeof(lv->store.origin), "%.*s%s", (int)RECORD_VG_ID_LEN,
+		       dm_uuid, store->origin_uuid);
 }
 
 static void on_local_store(void *ctx, struct local_store *store)
@@ -256,6 +259,7 @@ static void on_local_store(void *ctx, struct local_store *store)
 		lv->store = (struct lv_store){ .seen_ms = observer->now_ms };
 	lv->store.local_ms = observer->now_ms;
 	lv->store.is_held = store->is_held;
+	(void)snprintf(lv->store.origin, sizeof(lv->store.origin), "%.68s", store->origin_uuid);
 	if (!store->is_held)
 		return;
 	/* Each retry ends the hold for a moment. */

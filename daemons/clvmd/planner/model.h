@@ -161,6 +161,7 @@ struct model_lv {
 	} log;
 	struct lv_store {
 		uint64_t seen_ms;	/* 0 = it is not an attached snapshot */
+		char origin[CVW_DM_UUID_BYTES];
 		bool is_served_here, is_invalid, is_unreadable;
 		uint64_t local_ms;	/* when it was last seen with dm-snapshot, or 0 */
 		uint64_t held_for_ms, held_ms;	/* how long recently, and when last */
@@ -198,10 +199,11 @@ struct model_lv {
 	} healing;
 	struct pace refresh_pace, heal_pace, rewrite_pace;
 
-	struct job reload, cleanup, rewrite, extend, unmount, prune, relock, held_store, end_merge;
+	struct job reload, cleanup, rewrite, unmount, prune, relock, held_store, end_merge;
 	struct job queue_limits, guards, drop_move;
 	struct job heal, end_heal, compare;
 	struct job find_store;
+	struct job extend;		/* of an origin; option: it started for a full store */
 	struct job refresh;		/* option: no writer waits for it */
 	struct job repair;		/* option: likewise */
 	struct job end_move;		/* option: abort it */

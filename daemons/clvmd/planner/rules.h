@@ -71,6 +71,7 @@ void rule_shared_vgs(struct plan *plan);
 
 /* rules_moves.c, rules_snapshots.c, rules_no_path.c, rules_alarms.c */
 void rule_move(struct plan *plan, struct model_lv *lv);
+void rule_extend(struct plan *plan, struct model_lv *lv);
 void rule_store(struct plan *plan, struct model_lv *lv);
 void rule_local_store(struct plan *plan, struct model_lv *lv);
 void rule_foreign(struct plan *plan, struct model_lv *lv);

@@ -5,11 +5,35 @@
 #define REPEAT_MS 3000U
 #define FIND_STORE_MS 5000U
 
-void rule_store(struct plan *plan, struct model_lv *lv)
+/* Only the server's node decides, and only on usage from after the last extension. */
+void rule_extend(struct plan *plan, struct model_lv *lv)
 {
 	const struct store_usage *usage = &lv->store.usage;
-	bool is_filling = lv->store.is_served_here &&
-			  usage->used_sect * 100 > usage->store_sect * AUTOEXTEND_THRESHOLD_MIN;
+	const struct lvm_settings *lvm;
+	struct model_lv *origin;
+
+	if (!lv->store.is_served_here ||
+	    (!usage->is_full &&
+	     usage->used_sect * 100 <= usage->store_sect * AUTOEXTEND_THRESHOLD_MIN))
+		return;
+	origin = model_lv_find(plan->model, lv->store.origin);
+	if (!origin || lv->store.seen_ms <= origin->extend.ended_ms)
+		return;
+	/* Writes wait for the job, so neither the settings nor earlier failures delay it. */
+	if (usage->is_full) {
+		if (!origin->extend.option)
+			origin->extend.failures = 0;
+	} else {
+		lvm = plan_settings(plan);
+		if (!lvm || !autoextend_size_sect(&lvm->autoextend, usage))
+			return;
+	}
+	if (job_start_at(&plan->schedule, &origin->extend, 0))
+		origin->extend.option = usage->is_full;
+}
+
+void rule_store(struct plan *plan, struct model_lv *lv)
+{
 	bool is_unusable = lv->store.is_invalid && lv->dev;
 	const struct lvm_settings *lvm;
 
@@ -18,16 +42,11 @@ void rule_store(struct plan *plan, struct model_lv *lv)
 				   lv->find_store.ended_ms + FIND_STORE_MS);
 	if (!is_unusable || (lv->unmount.failures && lv->unmount.state == JOB_IDLE))
 		lv->unmount.input = 0;
-	if (!is_filling && (!is_unusable || lv->unmount.input))
+	if (!is_unusable || lv->unmount.input)
 		return;
 	lvm = plan_settings(plan);
-	if (!lvm || !lvm->is_monitoring)
-		return;
-	if (is_unusable)
+	if (lvm && lvm->is_monitoring)
 		lv->unmount.input = job_start_at(&plan->schedule, &lv->unmount, 0);
-	else if (lv->store.seen_ms > lv->extend.ended_ms &&
-		 autoextend_size_sect(&lvm->autoextend, usage))
-		(void)job_start_at(&plan->schedule, &lv->extend, 0);
 }
 
 /* Only an observation from after the last run counts, which may have ended the condition. */

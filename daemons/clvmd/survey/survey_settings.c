@@ -8,6 +8,7 @@
 #include "lib/daemon/conf.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/queueing.h"
+#include "lib/lvm/autoextend.h"
 #include "lib/lvm/lvm_config.h"
 
 #define SETTINGS_PATH INVENTORY_DIR "/settings"
@@ -19,11 +20,12 @@ static void lvm_settings_add(json_t *answer)
 {
 	json_auto_t *last = json_load_file(SETTINGS_PATH, 0, NULL);
 	uint64_t hash = lvm_config_hash();
+	struct autoextend_policy policy;
 	struct dm_config_tree *tree;
 	struct cm_errmsg ignored;
 
-	doc_copy(answer, last, "activation_mode", "use_lvmlockd", "use_devicesfile", "lvm_hash",
-		 NULL);
+	doc_copy(answer, last, "activation_mode", "use_lvmlockd", "use_devicesfile",
+		 "snapshot_autoextend", "lvm_hash", NULL);
 	if (doc_number(last, "lvm_hash") == hash || lvm_config_read(NULL, &tree, &ignored))
 		return;
 	doc_set_text(answer, "activation_mode",
@@ -32,6 +34,8 @@ static void lvm_settings_add(json_t *answer)
 		     dm_config_find_bool(tree->root, "global/use_lvmlockd", 0) ? "1" : "0");
 	doc_set(answer, "use_devicesfile",
 		json_boolean(dm_config_find_bool(tree->root, "devices/use_devicesfile", 0)));
+	policy = autoextend_policy_of(tree);
+	doc_set_text(answer, "snapshot_autoextend", autoextend_is_on(&policy) ? "on" : "off");
 	doc_set_number(answer, "lvm_hash", hash);
 	dm_config_destroy(tree);
 }
@@ -80,6 +84,6 @@ void survey_settings(json_t *doc, struct checks *checks)
 	if (!settings)
 		survey_daemon_failed(doc, "lvmconfig or multipathd", NULL, r);
 	doc_copy(doc, settings, "activation_mode", "use_lvmlockd", "use_devicesfile", "log_format",
-		 "queueing", NULL);
+		 "queueing", "snapshot_autoextend", NULL);
 	conf_judge(doc);
 }

@@ -328,7 +328,7 @@ void survey_setup(json_t *doc, struct checks *checks, const struct report *repor
 	(void)json_array_extend(findings, doc_get(doc_get(cluster, "votes"), "findings"));
 	(void)json_array_extend(findings, doc_get(answer, "findings"));
 	doc_copy(setup, answer, "settings", "resources", "strict_resources", NULL);
-	doc_copy(doc_child(setup, "settings"), doc, "use_lvmlockd", NULL);
+	doc_copy(doc_child(setup, "settings"), doc, "use_lvmlockd", "snapshot_autoextend", NULL);
 	module_add(setup, answer, report);
 	ports_add(setup, doc_get(answer, "blocked"), doc_get(doc, "peers"));
 }

@@ -120,22 +120,44 @@ static int live_extend(const struct vg_lv *lv, const struct opts *opts)
 
 static int extend(const struct vg_lv *lv, struct opts *opts, store_extend_fn *store_extend);
 
-/* A release could extend it without a mirror, and a store that fills up is lost for certain. */
+/* The extension of a mirrored store. */
+struct store_extension {
+	const struct vg_lv *lv, *store;
+	struct opts apart;	/* the options that keep its legs apart */
+	int confined;		/* the result of spread_confine() */
+};
+
+/* Does it lack room, and fit without its move and with the one leg that @unmirror keeps? */
+static bool fits_only_unmirrored(const struct store_extension *e, const struct opts *opts,
+				 struct lv_change *unmirror)
+{
+	return !opts_has(opts, "test") &&
+	       (e->confined ? e->confined == -ENOSPC :
+			      !store_room_fits(e->lv, &e->apart) && allocator_lacks_room()) &&
+	       store_room_find_leg(e->store, opts, unmirror);
+}
+
+/* Only --force gives up the mirror for room, as clvmd does for a store that would overflow. */
 static int mirrored_extend(const struct vg_lv *lv, const struct vg_lv *store, struct opts *opts,
 			   store_extend_fn *store_extend)
 {
+	struct store_extension e = { .lv = lv, .store = store };
+	bool is_forced = opts_has(opts, "force");
 	struct lv_change unmirror;
 	struct vg_lv stopped = *lv;
-	struct opts apart;
-	int r, code;
+	int code;
 
-	opts_without(opts, "", &apart);
-	apart.plain = (struct args)ARGS_EMPTY;
-	r = spread_confine(store, &apart);
-	if (!lv->policy.mirrors || opts_has(opts, "test") ||
-	    !(r ? r == -ENOSPC : !store_room_fits(lv, &apart) && allocator_lacks_room()) ||
-	    !store_room_find_leg(store, opts, &unmirror)) {
-		code = r ? spread_refuse(store, opts, r) : store_extend(store, &apart);
+	opts_without(opts, "", &e.apart);
+	e.apart.plain = (struct args)ARGS_EMPTY;
+	e.confined = spread_confine(store, &e.apart);
+	if (!is_forced || !fits_only_unmirrored(&e, opts, &unmirror)) {
+		code = e.confined ? spread_refuse(store, opts, e.confined) :
+				    store_extend(store, &e.apart);
+		if (code == STOCK_FAILED && !is_forced && !interrupts_seen() &&
+		    fits_only_unmirrored(&e, opts, &unmirror))
+			(void)fprintf(stderr, "  With --force, %s/%s gives up %s for room.\n",
+				      lv->vg, lv->lv,
+				      lv->is_moving ? "its move, or its mirror" : "its mirror");
 	} else if (lv->is_moving) {	/* which frees its destination, too */
 		stopped.is_moving = stopped.is_moving_plain = false;
 		code = move_abort(lv) ?: extend(&stopped, opts, store_extend);
@@ -145,8 +167,8 @@ static int mirrored_extend(const struct vg_lv *lv, const struct vg_lv *store, st
 		if (code == STOCK_OK)
 			policy_explain_snapshots(lv, opts);
 	}
-	free(apart.given);
-	args_free(&apart.plain);
+	free(e.apart.given);
+	args_free(&e.apart.plain);
 	return code;
 }
 

@@ -12,7 +12,7 @@ def node($n): {
 		"/etc/corosync/corosync.conf":
 			("totem {\n\tcluster_name: debian\n}\n" +
 			 "nodelist {\n\tnode {\n\t\tring0_addr: 127.0.0.1\n\t}\n}\n"),
-		"/etc/lvm/lvm.conf": "global {\n\t# use_lvmlockd = 0\n}\n",
+		"/etc/lvm/lvm.conf": "global {\n\t# use_lvmlockd = 0\n}\nactivation {\n}\n",
 		"/etc/fstab": "/dev/sda1 / ext4 defaults 0 1\n" },
 	units: (set(["corosync", "dlm", "lvmlockd", "lvmlocks", "cmirrord", "csnapd", "clvmd"]) |
 		map_values({ is_active: true, state: "enabled" })),
@@ -27,7 +27,7 @@ def node($n): {
 		lun("hb3"; "c"; 4)] };
 
 # The states that agent.plan leads to, with this many nodes.
-def configured($count): .uses_lvmlockd = true | .files += {
+def configured($count): .uses_lvmlockd = true | .extends_snapshots = true | .files += {
 	"/etc/corosync/corosync.conf":
 		("totem {\n\tcluster_name: alpha\n\ttoken: 10000\n}\nnodelist {\n" +
 		([range(1; $count + 1) |

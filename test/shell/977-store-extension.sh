@@ -1,0 +1,95 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Writes wait for the extension of a full store, so a snapshot is lost only if none can come.
+# CM_SNAPSHOTS: how many snapshots the guest has that overwrites its disk.
+# long
+# subjects: snapshots
+# rig: pair-arrays --module all --size 640M --mem 640M --script-time 900
+. "$RIG_SRC/test/shell/lib/stores.sh"
+. "$RIG_SRC/test/shell/lib/release.sh"
+
+count=${CM_SNAPSHOTS:-16}
+
+extension_set() { # extension_set THRESHOLD
+	on_all "cp /tmp/lvmlocal.conf /etc/lvm
+		echo activation/snapshot_autoextend_threshold=$1 >> /etc/lvm/lvmlocal.conf"
+}
+lost() { on 1 lvs --noheadings -o lv_name -S 'lv_attr=~^....I' vg 2> /dev/null | xargs; }
+overwrite_command() { # overwrite_command FIRST_MIB COUNT
+	echo "dd if=/dev/zero of=/dev/vg/data bs=1M seek=$1 count=$2 oflag=direct status=none"
+}
+logged() { grep -q "$1" "$RIG_DIR"/log/syslog-?; }
+snapshots_take() { on 1 "for s in $*; do lvcreate -qq -s -L 4M -n \$s vg/data || exit; done"; }
+# snapshots_end NAME...: they are intact. Afterwards the origin is as at first.
+snapshots_end() {
+	local name
+	same "$(lost)" '' "the lost snapshots"
+	for name; do word_check "vg/$name" old 20; done
+	on 1 lvremove -qq -y -S origin=data vg
+	word_fill data old 20
+}
+
+arrays_vg a b
+on_all cp /etc/lvm/lvmlocal.conf /tmp
+extension_set 70
+on 1 'cmirrorctl policy vg --mirrors 1 --io-deadline 30 && lvcreate -qq -y -L 20M -n data vg'
+word_fill data old 20
+
+echo "== a guest overwrites its disk at full speed"
+on 1 lvchange -aey vg/data
+mapfile -t days < <(seq -f day%g "$count")
+snapshots_take "${days[@]}"
+on 1 "time $(overwrite_command 0 20)"
+for name in "${days[@]}"; do store_is_on "$name" a b; done
+snapshots_end "${days[@]}"
+on 1 lvchange -asy vg/data
+
+echo "== both nodes write while clvmd restarts"
+snapshots_take waits
+daemon_stop 1 clvmd
+bg 1 first "$(overwrite_command 0 10)"
+bg 2 second "$(overwrite_command 10 10)"
+wait_for 30 "the finding" eval "{ on 2 cmirrorctl health || :; } | grep 'wait for its extension'"
+cluster_up
+bg_wait first 100
+bg_wait second 100
+word_check vg/waits old 20 2
+snapshots_end waits
+
+echo "== an array is away"
+snapshots_take degraded
+array_fail b
+on 2 "$(overwrite_command 0 20)"
+array_restore b
+all_healed
+store_is_on degraded a b
+snapshots_end degraded
+
+echo "== a store gives up its mirror only when the last extent of an array is gone"
+snapshots_take tight
+on 1 "lvcreate -qq -y -m0 -an -Zn -l \$((\$(pvs --noheadings -o pv_pe_count /dev/mapper/b) -
+	\$(pvs --noheadings -o pv_pe_alloc_count /dev/mapper/b) - 1)) -n filler vg /dev/mapper/b"
+on 1 "$(overwrite_command 0 7)"
+store_is_on tight a b
+on 1 "$(overwrite_command 7 7)"
+store_is_on tight a
+word_check vg/tight old 20
+
+echo "== without any room, it overflows before the limit of the wait"
+on 1 lvremove -qq -y vg/tight
+on 1 'lvcreate -qq -s -m0 -L 4M -n doomed vg/data && lvextend -qq -l +100%FREE vg/filler'
+on 1 "$(overwrite_command 0 20)"
+same "$(lost)" doomed "the lost snapshots"
+logged 'vg/doomed is full, and its VG has no room'
+on 1 lvremove -qq -y vg/doomed vg/filler
+
+echo "== likewise with the extension off"
+snapshots_take unwanted
+extension_set 100
+on 2 "$(overwrite_command 0 20)"
+same "$(lost)" unwanted "the lost snapshots"
+logged 'vg/unwanted is full, and lvm.conf turns its extension off'
+
+on_all cp /tmp/lvmlocal.conf /etc/lvm
+lvs_remove
+arrays_remove
