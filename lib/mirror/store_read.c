@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/mirror/store_read.h"
 
+#include <endian.h>
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -47,7 +49,24 @@ bool store_is_invalid(const struct mir_snapshot *snapshot)
 	       !memcmp(block, "SnAp\0\0\0", 8);
 }
 
-int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun)
+static bool chunk_add(struct store_chunks *chunks, const uint64_t entry[2])
+{
+	if (!(chunks->count & (chunks->count + 1))) {
+		size_t room = 2 * chunks->count + 1;
+		uint64_t *grown = reallocarray(chunks->chunk, room, sizeof(*grown));
+
+		if (!grown)
+			return false;
+		chunks->chunk = grown;
+	}
+	chunks->chunk[chunks->count++] = le64toh(entry[0]);
+	chunks->used_chunks = MAX(chunks->used_chunks, le64toh(entry[1]) + 1);
+	return true;
+}
+
+/* As store_exceptions(), and enters them in @chunks unless that is NULL. Also -ENOMEM. */
+static int64_t exceptions_read(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun,
+			       struct store_chunks *chunks)
 {
 	_Alignas(SNAP_BLOCK_BYTES) uint64_t block[BLOCK_ENTRIES][2];
 
@@ -70,7 +89,44 @@ int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool
 			return -EIO;
 		if (!block[count % BLOCK_ENTRIES][1])
 			return (int64_t)count;
+		if (chunks && !chunk_add(chunks, block[count % BLOCK_ENTRIES]))
+			return -ENOMEM;
 	}
+}
+
+int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun)
+{
+	return exceptions_read(source, chunk_sect, has_begun, NULL);
+}
+
+static int ascending(const void *one, const void *other)
+{
+	const uint64_t *a = one, *b = other;
+
+	return (*a > *b) - (*a < *b);
+}
+
+int store_chunks_read(const struct mir_snapshot *snapshot, struct store_chunks *chunks)
+{
+	struct store_chunks found = {
+		.chunk_sect = snapshot->chunk_sect, .origin_sect = snapshot->len_sect,
+		.store_sect = snapshot->store.len_sect,
+	};
+	const struct mir_sub *source = store_source(snapshot);
+	bool has_begun;
+	int64_t count;
+
+	if (snapshot->is_marked_invalid || !source)
+		return snapshot->is_marked_invalid ? -ENODATA : -ENODEV;
+	count = exceptions_read(source, snapshot->chunk_sect, &has_begun, &found);
+	if (count < 0) {
+		free(found.chunk);
+		return count == -1 ? -ENODATA : (int)count;
+	}
+	if (count)
+		qsort(found.chunk, found.count, sizeof(*found.chunk), ascending);
+	*chunks = found;
+	return 0;
 }
 
 uint64_t store_used_bytes(const struct mir *mir)

@@ -16,6 +16,19 @@ bool store_is_invalid(const struct mir_snapshot *snapshot);
 /* -EIO if @source is unreadable, and -1 if it is NULL or invalid. */
 int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun);
 
+/* What a store holds. */
+struct store_chunks {
+	uint32_t chunk_sect;
+	uint64_t origin_sect, store_sect;
+	uint64_t used_chunks;	/* of the store, up to the last one in use */
+	size_t count;
+	uint64_t *chunk;	/* of the origin, in ascending order; free() it */
+};
+
+/* 0, -ENODATA for an invalid snapshot, -ENODEV, -EIO or -ENOMEM. */
+int store_chunks_read(const struct mir_snapshot *snapshot,
+		      struct store_chunks *chunks) CM_MUST_CHECK;
+
 /*
  * A new store is not synchronized, so its legs are equal only where it is in use. That is all of
  * any other mirror. store_mask_unused() zeroes the rest in what was read from a leg at @off.
