@@ -16,7 +16,7 @@ static void verb_legs(struct host *host, struct ctl_conn *conn, const struct ctl
 static void verb_quiesce(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_levels(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
-static void verb_room(struct host *host, struct ctl_conn *conn);
+static void verb_room(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_access(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_log(struct ctl_conn *conn);
 
@@ -42,7 +42,7 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	} else if (!strcmp(req->verb, "rest")) {
 		verb_rest(host, conn, req);
 	} else if (!strcmp(req->verb, "room")) {
-		verb_room(host, conn);
+		verb_room(host, conn, req);
 	} else if (!strcmp(req->verb, "access")) {
 		verb_access(host, conn, req);
 	} else if (!strcmp(req->verb, "log")) {
@@ -158,12 +158,20 @@ static void verb_levels(struct host *host, struct ctl_conn *conn, const struct c
 }
 
 /* Could one more mirror be activated? */
-static void verb_room(struct host *host, struct ctl_conn *conn)
+static void verb_room(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
 {
+	struct cmn_room room = cmn_room(host->cmn);
 	struct cm_errmsg err;
+	uint64_t count = 1;
 
-	if (cmn_check_room(host->cmn, "", &err))
+	if (ctl_req_get_u64(req, "count", UINT32_MAX, &count, &err) == -EINVAL)
+		ctl_error(conn, -EINVAL, "%s", err.text);
+	else if (cmn_check_room(host->cmn, "", &err))
 		ctl_error(conn, -ENOSPC, "%s", node_names_expand(host->clu, err.text).text);
+	else if (room.used + count > room.limit)
+		ctl_error(conn, -ENOSPC, "%u of at most %u mirrors are active, so %u more do not "
+			  "fit: deactivate some on all nodes", room.used, room.limit,
+			  (uint32_t)count);
 	else
 		ctl_ok(conn);
 }

@@ -37,7 +37,7 @@ struct lv_change {
 	uint32_t log_extents;		/* the least size of a copy */
 	uint32_t region_sect;		/* from now on; 0: as it is */
 	uint32_t wrap_region_sect;	/* of the mirror that a linear LV becomes */
-	uint32_t store_legs;		/* of a new snapshot, if they fit or are needed */
+	uint32_t store_legs;		/* of a new snapshot, or 0 */
 	bool needs_log_copies, wants_log_copies;	/* a mirrored log; or one if it fits */
 	bool is_empty;
 	bool is_repair;		/* @leave names lost sub-LVs; @adopt and @log may replace them */

@@ -14,9 +14,11 @@
 #define POLICY_ACCEPTS_ARRAY	POLICY_TAG_ACCEPT "legs-share-array"
 #define POLICY_ACCEPTS_PV	POLICY_TAG_ACCEPT "legs-share-pv"
 #define POLICY_ACCEPTS_LOG	POLICY_TAG_ACCEPT "log-at-risk"
-#define POLICY_TAG_DUE		"cmirror_mirror_due"	/* a snapshot awaits leg online */
+#define POLICY_ACCEPTS_EXCLUSIVE POLICY_TAG_ACCEPT "exclusive-only"
+#define POLICY_TAG_DUE		"cmirror_mirror_due"	/* by 0.4.0: a snapshot awaits leg online */
 #define POLICY_SNAPSHOT_WARNING \
 	"WARNING: A snapshot is not mirrored: it is lost if the array with its store fails."
+#define POLICY_SNAPSHOT_OPT_OUT	"-m0 creates an unmirrored snapshot"
 #define POLICY_TAG_SNAPSHOTS	"cmirror_snapshot_mirrors="	/* then yes or no */
 #define POLICY_SNAPSHOT_ADVICE	"Snapshots take less room with: cmirrorctl policy %s " \
 				"--snapshot-mirrors no"
@@ -48,9 +50,16 @@ struct vg_policy vg_policy_of(const char *const *tags);
 /* Are writes copied? The first such tag in @tags decides, and otherwise the mirror @policy. */
 bool vg_policy_copies_buffers(struct vg_policy policy, const char *const *tags);
 
+/* The default of -m for the snapshot of a mirror. */
 static inline uint32_t vg_policy_snapshot_mirrors(struct vg_policy policy)
 {
-	return policy.skips_snapshots ? 0 : policy.mirrors;
+	return policy.skips_snapshots ? 0 : policy.mirrors ?: 1;
+}
+
+/* The same for any origin. */
+static inline uint32_t vg_policy_store_mirrors(struct vg_policy policy, bool has_mirrored_origin)
+{
+	return has_mirrored_origin || policy.mirrors ? vg_policy_snapshot_mirrors(policy) : 0;
 }
 
 static inline bool vg_policy_is_set(struct vg_policy policy)

@@ -201,15 +201,26 @@ static enum policy_state mirror_judge(struct scan *s, const struct dm_config_nod
 	return POLICY_MET;
 }
 
+static bool has_mirrored_origin(const struct scan *s, const struct dm_config_node *snapshot)
+{
+	const struct dm_config_node *origin =
+		dm_hash_lookup(s->lvs, dm_config_find_str(snapshot->child, "segment1/origin", ""));
+
+	return !strcmp(type_of(origin), "mirror") &&
+	       !mir_src_has_word(origin, "tags", MOVE_TAG_PLAIN);
+}
+
 static bool lv_add(struct scan *s, const struct dm_config_node *node)
 {
 	const struct dm_config_node *seg = mir_src_child(node, "segment1");
+	const struct dm_config_node *snapshot = dm_hash_lookup(s->stores, node->key);
 	struct survey_lv lv = { .legs = 1, .state = POLICY_OTHER_TYPE };
 	const char *type = type_of(node);
 
-	if (dm_hash_lookup(s->stores, node->key) && !strcmp(type, "striped")) {
+	if (snapshot && !strcmp(type, "striped")) {
 		lv.state = POLICY_SNAPSHOT;
-		lv.needs_mirror = !s->survey.policy.skips_snapshots &&
+		lv.needs_mirror = vg_policy_store_mirrors(s->survey.policy,
+							  has_mirrored_origin(s, snapshot)) &&
 				  !mir_src_has_word(node, "tags", POLICY_TAG_EXEMPT) &&
 				  !mir_src_has_word(node, "tags", MIR_TAG_INVALID);
 	} else if (!seg || !mir_src_has_word(node, "status", "VISIBLE") ||

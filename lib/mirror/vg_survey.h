@@ -15,7 +15,7 @@
 enum policy_state {
 	POLICY_MET,
 	POLICY_EXEMPT,
-	POLICY_SNAPSHOT,	/* a store is never mirrored */
+	POLICY_SNAPSHOT,	/* an unmirrored store */
 	POLICY_UNMIRRORED,	/* this and the following states violate a policy */
 	POLICY_FEW_LEGS,
 	POLICY_SINGLE_LOG,	/* or a core log */
@@ -28,7 +28,7 @@ struct survey_lv {
 	const char *name;
 	uint32_t legs;
 	enum policy_state state;
-	bool needs_mirror;	/* an unmirrored snapshot that is neither exempt nor invalid */
+	bool needs_mirror;	/* a valid snapshot lacks the mirror that a new one would get */
 };
 
 struct survey_domain {

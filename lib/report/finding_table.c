@@ -172,6 +172,8 @@ static const struct {
 	ROW(SNAPSHOT_UNKNOWN, "snapshot-unknown", CRITICAL, FAULT,
 	    "systemctl restart csnapd"),
 	ROW(SNAPSHOT_SUSPECT, "snapshot-suspect", CRITICAL, FAULT, OF_ALARM),
+	ROW(EXCLUSIVE_ONLY, "exclusive-only", WARNING, RISK,
+	    "{name}; if it need not migrate: lvchange --addtag cmirror_accept=exclusive-only {lv}"),
 
 	ROW(POLICY, "policy", WARNING, RISK,
 	    "see cmirrorctl policy {vg}; to correct it: cmirrorctl policy {vg} --apply"),

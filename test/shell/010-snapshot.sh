@@ -7,7 +7,8 @@
 
 outage_mirror 8M
 load_start
-snapshot_take 1 snap -m1
+snapshot_take 1 snap
+[ "$(get_lv 1 vg/snap_mimage segtype)" = mirror ] || die "the snapshot is not mirrored"
 load_verify
 snapshot_check snap
 [ "$(on 2 "$(sum_command data)")" != "${snapshot_sums[snap]}" ] || die "the origin has not changed"

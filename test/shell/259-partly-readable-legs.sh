@@ -14,7 +14,7 @@ arrays_vg a b c d
 on 1 lvcreate -qq -y -m1 -L4M -n data vg /dev/mapper/{a,b}
 on 1 'head -c 4M /dev/urandom > /run/data && dd if=/run/data of=/dev/vg/data bs=1M oflag=direct'
 wait_sync vg/data
-on 1 lvcreate -qq -s -L4M -n snap vg/data /dev/mapper/c
+on 1 lvcreate -qq -s -m0 -L4M -n snap vg/data /dev/mapper/c
 array_bad_sectors a $(($(start_of 0) + 1100)) $(($(start_of 0) + 5000))
 array_bad_sectors b $(($(start_of 1) + 1120)) $(($(start_of 1) + 5001))
 on 1 dd if=/run/data of=/dev/vg/data bs=1M count=1 oflag=direct
@@ -32,7 +32,7 @@ on 1 'head -c 8M /dev/urandom > /run/data && dd if=/run/data of=/dev/vg/data bs=
 wait_sync vg/data
 read -r first second _ other < <(on 1 lvs -a --noheadings -o devices vg/data_mimage_{0,1} |
 	grep -oP 'mapper/\K.' | xargs)
-on 1 lvcreate -qq -s -L4M -n snap vg/data "/dev/mapper/$first"
+on 1 lvcreate -qq -s -m0 -L4M -n snap vg/data "/dev/mapper/$first"
 array_fail "$other"
 on 1 dd if=/run/data of=/dev/vg/data bs=4k skip=1100 seek=1100 count=1 oflag=direct
 array_fail "$second"

@@ -44,7 +44,7 @@ fails grep 'failed and is fenced' "$RIG_DIR/log/syslog-2"
 echo "== both versions: the leg returns, and each takes a snapshot"
 stale_leg_returns
 load_start
-snapshot_take 1 one /dev/mapper/b
+snapshot_take 1 one -m0 /dev/mapper/b
 snapshot_take 2 two /dev/mapper/b
 
 echo "== node 2 crashes, and boots the current version"

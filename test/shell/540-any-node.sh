@@ -89,7 +89,7 @@ holds 2 guest new
 on 1 "lvcreate -y -m0 -an -Zn -L4M -n disk vg $pv/a"
 on 2 'pgrep -x lvmpolld > /dev/null || lvmpolld; lvchange -aey vg/disk'
 fill 2 disk old
-on 1 lvcreate -s -L4M -n undo vg/disk
+on 1 lvcreate -s -m0 -L4M -n undo vg/disk
 bg 2 reader 'exec 3< /dev/vg/disk; touch /tmp/open; while [ -e /tmp/open ]; do sleep 1; done'
 wait_for 10 'the reader' on 2 test -e /tmp/open
 on 1 lvconvert --merge vg/undo | has 'next activation'

@@ -43,7 +43,7 @@ rebuild
 
 echo '== plain LVM would reach a stale origin through its snapshot'
 on 2 lvchange -an vg/linear vg/origin vg/core
-on 1 lvcreate -s -L24M -n copy vg/data $pv/a
+on 1 lvcreate -s -m0 -L24M -n copy vg/data $pv/a
 outage
 check_refusal 2 'until .* rebuilt' lvchange -aey vg/linear
 on 2 lvchange -aey --activationmode partial vg/linear

@@ -73,7 +73,7 @@ on 1 lvresize -L 16777216b -f /dev/vg/one	# and no activation follows before the
 
 echo '== the east is away'
 fill 1 data before
-for site in east west; do on 1 lvcreate -qq -s -l 100%ORIGIN -n in_$site vg/data @$site; done
+for site in east west; do on 1 lvcreate -qq -s -m0 -l 100%ORIGIN -n in_$site vg/data @$site; done
 for array in a b; do array_fail $array; done
 fill 1 data word
 mark_wait

@@ -15,7 +15,7 @@ wait_sync vg/idle
 scribble 1 data
 sum=$(sum_of 1 data) idle_sum=$(sum_of 1 idle)
 on 1 lvchange -an vg/data vg/idle
-snapshot away idle /dev/mapper/a
+snapshot away idle -m0 /dev/mapper/a
 array_fail a
 
 snapshot before data

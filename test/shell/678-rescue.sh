@@ -37,7 +37,8 @@ on 1 vgchange -qq -s 1M vg
 on 1 "lvm.plain lvcreate -y --type mirror -m1 -aey -L 4M -n first vg $pv/a $pv/b"
 word_fill first old 4
 for lv in data merged moved lagging; do mirror_fill $lv; done
-on 1 "lvcreate -s -m1 -L 5M -n snap vg/data $pv/[ab] && lvcreate -s -L 5M -n bare vg/data $pv/c &&
+on 1 "lvcreate -s -m1 -L 5M -n snap vg/data $pv/[ab] &&
+	lvcreate -s -m0 -L 5M -n bare vg/data $pv/c &&
 	lvcreate -s -m1 -L 5M -n undo vg/merged $pv/[ab] && lvcreate -an -Zn -l1 -n linear vg $pv/a"
 on 1 "lvcreate -y -m1 -L 64M --nosync -n files vg $pv/[ab] &&
 	mkfs.gfs2 -q -K -O -p lock_dlm -t rig:files -j 2 -J 8 -r 32 /dev/vg/files &&

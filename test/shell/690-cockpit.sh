@@ -21,7 +21,7 @@ storage_up() {
 	mirror guest 16M
 	for lv in data home guest; do wait_sync vg/$lv; done
 	on 1 lvchange -aln vg/guest
-	on 1 lvcreate -s -L 16M -n nightly vg/home /dev/mapper/b
+	on 1 lvcreate -s -m0 -L 16M -n nightly vg/home /dev/mapper/b
 	on 2 dd if=/dev/urandom of=/dev/vg/home bs=1M count=4 oflag=direct status=none
 }
 

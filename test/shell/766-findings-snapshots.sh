@@ -8,4 +8,4 @@
 . "$RIG_SRC/test/shell/lib/findings/snapshots.sh"
 
 findings_run snapshot_filling snapshot_invalid snapshot_unknown snapshot_store_failed \
-	snapshot_suspect snapshot_no_server
+	snapshot_suspect exclusive_only snapshot_no_server

@@ -16,7 +16,7 @@ on 1 insmod /usr/local/lib/cmirror-kmod/reject.ko
 arrays_vg a b c
 gives ab/ab lvcreate -y -m1 -l2 -n data vg /dev/mapper/{a,b}
 wait_sync vg/data
-on 1 lvcreate -s -l1 -n snap vg/data /dev/mapper/c
+on 1 lvcreate -s -m0 -l1 -n snap vg/data /dev/mapper/c
 
 echo "== both arrays are full, and one has taken a part of the write"
 on 1 dd if=/dev/urandom of=/dev/mapper/vg-data_mimage_1 bs=4k count=1 oflag=direct status=none

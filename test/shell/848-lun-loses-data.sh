@@ -108,7 +108,7 @@ case_restore() {
 case_snapshot() {
 	arrays_vg a b c
 	data_create
-	on 1 "lvcreate -qq -s -L4M -n snap vg/data $pv/c && vgcfgbackup -qq -f /tmp/backup vg"
+	on 1 "lvcreate -qq -s -m0 -L4M -n snap vg/data $pv/c && vgcfgbackup -qq -f /tmp/backup vg"
 	snapshot_take c
 	word_put 1 data 0 new
 	on 1 vgchange -qq -an vg

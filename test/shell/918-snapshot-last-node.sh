@@ -24,7 +24,7 @@ for lv in shared exclusive; do
 	write $lv old
 done
 on 1 lvcreate -qq -s -m1 -L 4M -n shared-snap vg/shared
-on 3 lvcreate -qq -s -L 4M -n exclusive-snap vg/exclusive
+on 3 lvcreate -qq -s -m0 -L 4M -n exclusive-snap vg/exclusive
 
 others_shut_down
 # More reads than the kernel's window has slots.

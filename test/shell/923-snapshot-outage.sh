@@ -16,8 +16,8 @@ reactivate() {
 
 outage_mirror 8M
 load_start
-snapshot_take 1 kept /dev/mapper/b
-snapshot_take 2 lost /dev/mapper/a
+snapshot_take 1 kept -m0 /dev/mapper/b
+snapshot_take 2 lost -m0 /dev/mapper/a
 array_fail a
 load_continues
 legs_wait 'failed current'

@@ -64,7 +64,7 @@ mirror data 16M
 wait_sync vg/data
 dbus_up 2
 stamp 1 old
-on 1 lvcreate -s -L 4M -n snap vg/data
+on 1 lvcreate -s -m0 -L 4M -n snap vg/data
 step healthy
 step filling
 step extended_by_policy

@@ -9,7 +9,7 @@
 
 snapshot_begin() {
 	guest_start data
-	on 1 lvcreate -s -l 100%ORIGIN -n snap vg/data /dev/mapper/d
+	on 1 lvcreate -s -m0 -l 100%ORIGIN -n snap vg/data /dev/mapper/d
 	bg 1 reader 'exec sleep 3600 < /dev/vg/snap'
 	sum=$(sum_of snap) block=1024
 }
@@ -101,8 +101,9 @@ seventeen() {
 	local i
 	on 1 lvcreate -y -aey -m1 -L 8M -n data vg /dev/mapper/{a,b}
 	snapshot_begin
-	for i in {2..16}; do on 1 lvcreate -qq -s -l 1 -n "s$i" vg/data; done
-	change 'lvcreate -s -l 1 -n s17 vg/data' 1
+	for i in {2..16}; do on 1 lvcreate -qq -s -m0 -l 1 -n "s$i" vg/data; done
+	on 1 lvchange --addtag cmirror_accept=exclusive-only vg/data
+	change 'lvcreate -s -m0 -l 1 -n s17 vg/data' 1
 	check_refusal 1 'at most 16' lvchange -asy vg/data
 	change 'lvremove -y vg/s2 && lvchange -asy vg/data'
 	snapshot_end

@@ -65,16 +65,16 @@ commands_test() {
 policy_test() {
 	mode=y
 	origin_create
-	step 'a' lvcreate -s -L 12M -n snap vg/data $pv/a
+	step 'a' lvcreate -s -m0 -L 12M -n snap vg/data $pv/a
+	on 1 lvchange --deltag cmirror_exempt vg/snap
 	word_fill data new 8
 	on 1 vgreduce vg $pv/c
 	on 1 cmirrorctl policy vg --mirrors 1
 	step 'a b' cmirrorctl policy vg --apply
-	on 1 lvcreate -s -L 4M -n named vg/data $pv/a 2>&1 | has WARNING
-	store_is_on named a
+	check_refusal 1 'cannot mirror.*-m0' lvcreate -s -L 4M -n named vg/data $pv/a
 	check_refusal 1 'cannot mirror' lvcreate -s -m1 -L 4M -n asked vg/data $pv/a
 	is_gone asked
-	on 1 lvremove -y vg/named
+	is_gone named
 
 	echo "== automatic extension"
 	on_all "echo 'activation { snapshot_autoextend_threshold=70 snapshot_autoextend_percent=100
@@ -89,18 +89,17 @@ policy_test() {
 
 	echo "== without room for a mirror"
 	on 1 lvcreate -y -m0 -an -Zn -l 100%PVS -n filler vg $pv/b
-	on 1 lvcreate -s -L 4M -n tight vg/data 2>&1 | has WARNING
+	check_refusal 1 'cannot mirror.*-m0' lvcreate -s -L 4M -n tight vg/data
 	on 1 lvextend --force -L 12M vg/grows 2>&1 | has WARNING
 	store_is_on grows a
 	word_check vg/grows new 8 2
-	on 1 lvremove -y vg/filler vg/tight vg/grows
+	on 1 lvremove -y vg/filler vg/grows
 
 	echo "== during maintenance"
 	on 1 cmirrorctl leg offline $pv/a
-	on 1 lvcreate -s -L 4M -n late vg/data 2>&1 | has 'is offline'
-	store_is_on late b
+	on 1 lvcreate -s -L 4M -n late vg/data
+	store_is_on late a b
 	on 1 cmirrorctl leg online $pv/a
-	wait_for 150 "its mirror" store_is_on late a b
 	all_healed
 	on 1 lvremove -y vg/late
 

@@ -38,7 +38,7 @@ done
 
 for mode in sy n; do
 	echo "== the array of an unmirrored snapshot fails during its merge: -a$mode"
-	on 1 lvcreate -s -L 4M -n snap vg/data $pv/b
+	on 1 lvcreate -s -m0 -L 4M -n snap vg/data $pv/b
 	sum=$(half_sum_of snap)
 	scatter data
 	on 1 lvchange -y -a$mode vg/data
@@ -68,7 +68,7 @@ for driver in cluster local; do
 	echo "== an unmirrored store, with the $driver driver"
 	if [ $driver = local ]; then on 1 'lvchange -aey vg/data && pkill -x csnapd'; fi
 	word_fill data old 8
-	on 1 lvcreate -s -L 12M -n snap vg/data $pv/b
+	on 1 lvcreate -s -m0 -L 12M -n snap vg/data $pv/b
 	word_fill data new 1
 	array_fail b
 	fails sum_of snap

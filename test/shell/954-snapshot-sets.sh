@@ -22,7 +22,7 @@ set_is one core_one data_one line_one
 is_instant one
 
 echo '== two sets at once, in opposite orders'
-bg 2 other lvcreate -s -L4M vg/core vg/line vg/data /dev/ubdc
+bg 2 other lvcreate -s -m0 -L4M vg/core vg/line vg/data /dev/ubdc
 on 1 lvcreate -s -l100%ORIGIN -n two vg/data vg/line vg/core
 bg_wait other 120
 reached=("${alternate_reached[@]}")

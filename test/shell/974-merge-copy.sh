@@ -8,7 +8,7 @@
 
 pv=/dev/mapper
 prepare() {
-	on 1 lvcreate -qq -s -L12M -n snap vg/data $pv/c
+	on 1 lvcreate -qq -s -m0 -L12M -n snap vg/data $pv/c
 	word_fill data new 8
 	on 1 'udevadm settle; lvchange -y -an vg/data'
 }

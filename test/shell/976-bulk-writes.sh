@@ -31,7 +31,7 @@ bg_wait discard 120
 
 on 1 'lvreduce -qq -f -L256M vg/data'
 word_fill data old 256
-on 1 lvcreate -qq -s -c4k -L300M -n snap vg/data
+on 1 lvcreate -qq -s -m0 -c4k -L300M -n snap vg/data
 
 echo "writes that cannot end neither pile up nor block a table reload"
 on_all 'pkill -STOP -x csnapd'

@@ -11,7 +11,7 @@ block=(bs=4k count=1 status=none)
 
 arrays_vg a b c
 mirror data 8M --nosync
-on 1 lvcreate -s -L 8M -n snap vg/data /dev/mapper/c
+on 1 lvcreate -s -m0 -L 8M -n snap vg/data /dev/mapper/c
 on 1 dd if=/dev/zero of=/dev/vg/snap oflag=direct "${block[@]}"
 wait_for 30 "good health" on 1 cmirrorctl health
 

@@ -29,7 +29,7 @@ on 1 vgextend -qq --config devices/allow_mixed_block_sizes=1 vg $c
 echo "== an origin gains a leg with a write cache, and its store grows onto one"
 on 1 "lvcreate -qq -y -m1 --mirrorlog disk --alloc anywhere -aey -L4M -n data vg $a"
 wait_sync vg/data
-on 1 lvcreate -qq -s -l1 -n snap vg/data $a
+on 1 lvcreate -qq -s -m0 -l1 -n snap vg/data $a
 on 1 lvextend -qq -L+4M vg/snap $b
 caches snap
 guest_start data
@@ -39,7 +39,7 @@ guest_stop data
 
 echo "== it starts without that leg"
 complete=$(all_limits vg-data) below=$(all_limits vg-data-real)
-on 1 "lvremove -qq -y vg/snap && lvcreate -qq -s -l1 -n snap vg/data $a"
+on 1 "lvremove -qq -y vg/snap && lvcreate -qq -s -m0 -l1 -n snap vg/data $a"
 array_fail b
 legs_wait 'current failed'
 restart data
@@ -99,7 +99,7 @@ wait_for 60 "clean metadata" metadata_is_clean
 health_wait
 
 echo "== the larger sectors go with their leg"
-on 1 lvcreate -qq -s -l1 -n snap vg/data $b
+on 1 lvcreate -qq -s -m0 -l1 -n snap vg/data $b
 sector_is snap 4096
 on 1 pvmove -qq -i1 $c $a
 sector_is data 512

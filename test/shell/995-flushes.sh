@@ -181,7 +181,7 @@ section_store() {
 	scramble e
 	mirror_create -aey --nosync
 	array_slow a 500	# the new header follows the commit
-	on 1 lvcreate -qq -s -l1 -c64k -n snap vg/data $pv/e &
+	on 1 lvcreate -qq -s -m0 -l1 -c64k -n snap vg/data $pv/e &
 	pid=$!
 	while kill -0 $pid 2> /dev/null && ! store_is_erased; do sleep 0.1; done
 	expect new-store store_is_erased

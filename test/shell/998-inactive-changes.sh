@@ -39,8 +39,8 @@ on 1 cmirrorctl status | has '^vg/m '
 
 echo "== only a merge that has not begun can be canceled"
 word_fill m old 8
-on 1 lvcreate -qq -s -L12M -n s vg/m $pv/c
-on 1 lvcreate -qq -s -L12M -n canceled vg/m $pv/c
+on 1 lvcreate -qq -s -m0 -L12M -n s vg/m $pv/c
+on 1 lvcreate -qq -s -m0 -L12M -n canceled vg/m $pv/c
 scatter m	# the merge then needs too many commits to end during the activation
 word_fill m new 8
 on 1 'udevadm settle; lvchange -an vg/m && lvconvert -qq --merge vg/canceled'
@@ -114,7 +114,7 @@ heal_wait
 echo "== stores are discarded, and an absent array when it returns"
 on_all "echo 'devices { issue_discards = 1 }' >> /etc/lvm/lvmlocal.conf"
 word_fill m key 8
-on 1 lvcreate -qq -s -L12M -n s vg/m $pv/c
+on 1 lvcreate -qq -s -m0 -L12M -n s vg/m $pv/c
 word_fill m own 8
 word_check mapper/c key 8
 on 1 lvremove -qq -y vg/s
@@ -139,7 +139,7 @@ word_check mapper/a use 8
 
 echo "== a lost store does not take its origin along, whatever LVM scans"
 wait_sync vg/m
-on 1 lvcreate -qq -s -L4M -n s vg/m $pv/b
+on 1 lvcreate -qq -s -m0 -L4M -n s vg/m $pv/b
 on 1 "echo 'devices { scan = [ \"/dev/mapper\" ] }' > /etc/lvm/lvmlocal.conf"
 array_fail b
 word_fill m end 8

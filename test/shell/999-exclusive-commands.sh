@@ -13,7 +13,7 @@ create() {
 	word_fill "$1" old 8
 	wait_sync "vg/$1"
 }
-snapshot() { on 1 lvcreate -qq -s -L16M -n "$@" vg/m $pv/c; }
+snapshot() { on 1 lvcreate -qq -s -m0 -L16M -n "$@" vg/m $pv/c; }
 
 arrays_vg a b
 lun_add c d

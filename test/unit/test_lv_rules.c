@@ -35,9 +35,12 @@ static const struct refusal {
 	{ DO_RESET_LOG, S(DEGRADED), 0, "Cannot resync" },
 	{ DO_RESET_LOG, S(NODE_LOCAL) | S(LIVE), S(ACTIVE_HERE), "command there" },
 	{ DO_CREATE_MIRROR, S(VG_OTHER_LOCKS), 0, "raid1" },
-	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS), S(EXCLUSIVE_HERE), "maximum" },
 	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS) | S(NODE_LOCAL), 0, "maximum" },
-	{ DO_STACK_PLAIN, S(HAS_MAX_SNAPSHOTS) | S(NODE_LOCAL), 0, "maximum" },
+	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS) | S(LIVE), S(EXCLUSIVE_HERE), "maximum" },
+	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS), S(MAY_STAY_EXCLUSIVE), "exclusive-only" },
+	{ DO_SNAPSHOT_PLAIN, S(ORIGIN) | S(HAS_MAX_SNAPSHOTS) | S(NODE_LOCAL), 0, "maximum" },
+	{ DO_SNAPSHOT_PLAIN, S(ORIGIN) | S(HAS_MAX_SNAPSHOTS), S(MAY_STAY_EXCLUSIVE),
+	  "exclusive-only" },
 	{ DO_STACK_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_STACK_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
 	{ DO_CONVERT, S(VG_DLM) | S(MIRRORED_LOG), 0, "by itself" },
@@ -155,6 +158,7 @@ static void test_messages(void)
 
 	prints(&origin, DO_SNAPSHOT_LIVE, "");
 	origin.snapshot_count++;
+	origin.lv.policy.is_local = true;
 	prints(&origin, DO_SNAPSHOT_LIVE,
 	       "  vg/data has 16 snapshots, which is the maximum in shared mode.\n");
 	prints(&origin, DO_MERGE_PLAIN,

@@ -89,6 +89,32 @@ static void test_states(void)
 	IS_INT(survey.violation_count, 0, "no violation without a policy");
 }
 
+static bool needs_mirror(uint32_t mirrors, const char *origin, const char *store_tags)
+{
+	char lvs[1024];
+
+	(void)snprintf(lvs, sizeof(lvs), "store { tags=[%s] segment1 { " ON(b) " } } %s"
+		       LV(snapshot0, SHOWN, "type='snapshot' origin='data' cow_store='store'"),
+		       store_tags, origin);
+	survey_make(mirrors, FOUR_PVS, lvs);
+	return survey.lv[0].needs_mirror;
+}
+
+static void test_snapshots(void)
+{
+	static const char mirror[] = LV(data, SHOWN, MIRROR(on_c, log));
+	static const char linear[] = LV(data, SHOWN, ON(a));
+	const struct vg_policy skips = vg_policy_of(TAGS("cmirror_snapshot_mirrors=no"));
+
+	OK(needs_mirror(0, mirror, ""), "the snapshot of a mirror needs one without a policy");
+	OK(!needs_mirror(0, mirror, "'cmirror_exempt'"), "unless it is exempt");
+	OK(!needs_mirror(0, linear, ""), "that of a linear LV does not");
+	OK(needs_mirror(1, linear, ""), "except under a policy");
+	IS_INT(vg_policy_store_mirrors(skips, true), 0, "the setting ends that");
+	IS_INT(vg_policy_store_mirrors(vg_policy_of(TAGS("cmirror_mirrors=2")), true), 2,
+	       "a policy gives the number of legs");
+}
+
 int main(void)
 {
 	struct cm_errmsg err;
@@ -96,6 +122,7 @@ int main(void)
 	test_tags();
 	test_space();
 	test_states();
+	test_snapshots();
 	vg_survey_free(&survey);
 	IS_INT(vg_survey_from_text("vg { seqno=1 }", "other", &survey, &err), -ENOENT, "no VG");
 	IS_INT(vg_survey_from_text("vg { seqno=1 }", "vg", &survey, &err), -EBADMSG, "no PVs");

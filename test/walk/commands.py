@@ -419,10 +419,10 @@ def can_snapshot(lv):
 
 
 @command(3, on=lambda lv: can_snapshot(lv) and not lv.is_plain)
-async def snapshot(step, lv, options=''):
+async def snapshot(step, lv, options=' -m0'):
     move_to_user(step, lv)
     copy = step.new_volume(lv.image.begin_copy(), lv)
-    copy.may_be_lost = step.pick(True, False, False, False) and not options
+    copy.may_be_lost = step.pick(True, False, False, False) and options == ' -m0'
     extents = 1 if copy.may_be_lost else lv.extents + 1
     await step.run(f'lvcreate -y -s -l{extents} -c{step.pick(4, 16, 64)}k -n {copy.name} {lv}' +
                    options)
@@ -433,7 +433,7 @@ async def snapshot(step, lv, options=''):
 
 @command(4, on=lambda lv: can_snapshot(lv) and not lv.is_plain)
 async def snapshot_mirrored(step, lv):
-    await snapshot(step, lv, ' -m1')
+    await snapshot(step, lv, '' if lv.is_mirror else ' -m1')
 
 
 @command(2, on=lambda lv: can_snapshot(lv) and lv.is_plain, traits='plain')

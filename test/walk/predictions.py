@@ -74,7 +74,7 @@ class Volume:
 
     async def take_snapshot(self):
         where = layouts(self.random)['mirror'][1]
-        where = f'-m1 {pvs(where)}' if 'mirrored' in self.layout else pvs(where[0])
+        where = f'-m1 {pvs(where)}' if 'mirrored' in self.layout else f'-m0 {pvs(where[0])}'
         await rig.must(1, f'lvcreate -s -l3 -n {self.snapshot} {self} {where}')
 
     async def enter_state(self):

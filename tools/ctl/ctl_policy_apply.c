@@ -39,8 +39,8 @@ static const struct mir *fitting_find(const struct inventory *inventory, const c
 					    list_find(inventory->unmirrored, name);
 
 	return lv && lv->mir->is_plain &&
-	       arrays_with_room(inventory, lv->mir) > inventory->survey.policy.mirrors ? lv->mir :
-											 NULL;
+	       arrays_with_room(inventory, lv->mir) > MAX(inventory->survey.policy.mirrors, 1) ?
+	       lv->mir : NULL;
 }
 
 static bool accepts(const struct mir *mir, const char *tag)
@@ -67,7 +67,9 @@ static bool needs_conversion(const struct inventory *inventory, const struct sur
 	const struct inventory_mirror *mirror = mirror_find(inventory, lv->name);
 	const struct mir *mir = mirror ? mirror->mir : NULL;
 
-	if (lv->state == POLICY_UNMIRRORED || lv->state == POLICY_FEW_LEGS || lv->needs_mirror)
+	if (lv->needs_mirror)
+		return true;
+	if (lv->state == POLICY_UNMIRRORED || lv->state == POLICY_FEW_LEGS)
 		return inventory->survey.policy.mirrors;
 	if (!mir || accepts(mir, POLICY_ACCEPTS_LOG))
 		return false;
@@ -169,7 +171,7 @@ static int lv_apply(struct inventory *now, const char *vg, const char *name, str
 		int r = policy_read(now, vg, err);
 		const struct inventory_mirror *mirror = r ? NULL : mirror_find(now, name);
 		const struct survey_lv *lv = r ? NULL : lv_find(now, name);
-		uint32_t mirrors = now->survey.policy.mirrors;
+		uint32_t mirrors = MAX(now->survey.policy.mirrors, 1);
 
 		if (!lv || lv->state == POLICY_EXEMPT)
 			return r;
@@ -252,15 +254,10 @@ int policy_apply(struct inventory *inventory, const char *vg, struct cm_errmsg *
 		advises |= r > 0 && !fitting_find(&now, name) &&
 			   legs_of(mirror_find(&now, name)) == ALL_CURRENT &&
 			   has_snapshots_to_spare(&now, &inventory->survey.lv[i]);
-		if (r > 0 && inventory->survey.lv[i].needs_mirror && !mirror_find(&now, name)) {
-			(void)fprintf(stderr, "%s/%s: " POLICY_SNAPSHOT_WARNING "\n", vg, name);
-			/* By default, the policy covers only the snapshots that fit. */
-			has_failed |= fitting_find(&now, name) ||
-				      mir_tags_have(now.vg_tag, POLICY_TAG_SNAPSHOTS "yes");
-			continue;
-		}
 		has_failed |= r > 0;
-		if (r > 0 && (legs_of(mirror_find(&now, name)) & DEGRADED))
+		if (r > 0 && inventory->survey.lv[i].needs_mirror && !mirror_find(&now, name))
+			(void)fprintf(stderr, "%s/%s: " POLICY_SNAPSHOT_WARNING "\n", vg, name);
+		else if (r > 0 && (legs_of(mirror_find(&now, name)) & DEGRADED))
 			(void)fprintf(stderr, "cmirrorctl: %s/%s has a failed or offline leg: "
 				      "restore or replace its PV, or run cmirrorctl leg online.\n",
 				      vg, name);

@@ -17,6 +17,7 @@
 #include "lib/activate/activate.h"
 #include "lib/daemon/temporary.h"
 #include "lib/format/snap_wire.h"
+#include "lib/mirror/vg_policy.h"
 
 #define REMOVE_RETRY_MS	3000U
 
@@ -109,6 +110,17 @@ static bool suspends_data(void)
 	return change.action.moves_data || snapshot_action_reloads(&change.action);
 }
 
+/* dm-snapshot would run it, but its origin could then not return to shared mode. */
+static int sharing_check(const struct work *w, struct cm_errmsg *err)
+{
+	if (stack_is_local(w->dm_uuid) || mir_tags_have(w->mir->tag, POLICY_ACCEPTS_EXCLUSIVE) ||
+	    cluster_check_node(1, err) != -E2BIG)
+		return 0;
+	cm_err_wrap(err, "%s/%s could not return to shared mode (to accept that, give it the tag "
+		    POLICY_ACCEPTS_EXCLUSIVE ")", w->vg, w->lv);
+	return -E2BIG;
+}
+
 static int driver_check(const struct transaction *t, struct cm_errmsg *err)
 {
 	bool is_exclusive = t->record.phase && t->record.is_exclusive;
@@ -134,8 +146,8 @@ static int driver_check(const struct transaction *t, struct cm_errmsg *err)
 	if (!is_creation && change.action.moves_data)
 		return 0;
 	r = stack_check_node(w->dm_uuid, is_exclusive, is_creation, err);
-	if (!r && is_creation && !is_exclusive)
-		return client_check(w, err);
+	if (!r && is_creation)
+		return is_exclusive ? sharing_check(w, err) : client_check(w, err);
 	if (r || change.action.type != ACTION_GROW || stack_is_local(w->dm_uuid) ||
 	    cluster_can_grow())
 		return r;

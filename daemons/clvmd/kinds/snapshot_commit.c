@@ -164,6 +164,8 @@ static int edit_prepare(struct work *w, struct cm_errmsg *err)
 	edited = strdup(text);
 	cm_err_set(err, "out of memory");
 	r = edited ? 0 : -ENOMEM;
+	if (!r)
+		r = snapshot_mirrors_check(w, err);
 	if (!r && *w->change.set && action.type == ACTION_CREATE)
 		r = snapshot_set_edit(w, &action, &edited, err);
 	for (const struct work *each = w; !r && each; each = each->next) {

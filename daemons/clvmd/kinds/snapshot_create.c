@@ -11,6 +11,7 @@
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 #include "daemons/clvmd/metadata/suspect_snapshots.h"
 #include "daemons/clvmd/transaction/work_limits.h"
+#include "daemons/clvmd/worker/cmq.h"
 #include "lib/activate/new_log.h"
 #include "lib/device/pvdev.h"
 #include "lib/edit/mir_add_snapshot.h"
@@ -55,14 +56,11 @@ static int mirror_init(struct mir *mirror, const char *text, struct cm_errmsg *e
 }
 
 /* They start offline, as they would if their array were switched off already. */
-static bool offline_legs_hide(const struct mir *mirror, const char *offline)
+static void offline_legs_hide(const struct mir *mirror, const char *offline)
 {
-	bool has_any = false;
-
 	for (uint32_t nr = 1; nr < mirror->leg_count; nr++)
 		if (offline_pvs_hold(offline, &mirror->leg[nr]))
-			has_any = mirror->leg[nr].seg->area->is_missing = true;
-	return has_any;
+			mirror->leg[nr].seg->area->is_missing = true;
 }
 
 static int store_prepare(const struct work *w, const char *name, const char *edited,
@@ -75,12 +73,9 @@ static int store_prepare(const struct work *w, const char *name, const char *edi
 	if (r)
 		return r;
 	snapshot = mir_snapshot_find(next, name);
-	cm_err_set(err, "an array is offline; clvmd mirrors it when that is back");
-	if (snapshot->mirror && offline_legs_hide(snapshot->mirror, offline) &&
-	    !w->change.needs_log_copies)
-		r = -EHOSTDOWN;
-	else
-		r = work_limits_check(w, next, err);
+	if (snapshot->mirror)
+		offline_legs_hide(snapshot->mirror, offline);
+	r = work_limits_check(w, next, err);
 	if (strlen(snapshot->store.dm_name) >= DMDEV_NAME_BYTES ||
 	    strlen(next->dm_name) + strlen(DATA_LAYER_NAME) >= DMDEV_NAME_BYTES) {
 		cm_err_set(err, "the name of the snapshot or its origin is too long");
@@ -93,54 +88,75 @@ static int store_prepare(const struct work *w, const char *name, const char *edi
 	return r;
 }
 
-static int mirror_try(const struct work *w, const char *name, const struct vg_model *model,
-		      char **mirrored, struct cm_errmsg *err)
+/* Reported arrays are only a preference, but a snapshot must survive what its origin does. */
+static int arrays_check(const struct work *w, const char *name, const char *text,
+			const struct pv_arrays *arrays, struct cm_errmsg *err)
 {
-	const char *offline = offline_pvs_read(model, w->lv);
+	struct mir *store = NULL;
+	int r = mir_from_text(text, w->vg, name, &store, err);
+	bool shares_array = !r && legs_common_array(arrays, store);
+
+	mir_free(store);
+	if (!shares_array)
+		return r;
+	if (!w->mir->is_plain && !legs_common_array(arrays, w->mir)) {
+		cm_err_set(err, "only one array has room for its legs");
+		return -ENOSPC;
+	}
+	work_say("line WARNING: Two legs of the snapshot share an array, and fail together; see "
+		 "cmirrorctl domain %s.", w->vg);
+	return 0;
+}
+
+static int mirror_place(const struct work *w, const char *name, const struct vg_model *model,
+			const char *offline, char **mirrored, struct cm_errmsg *err)
+{
 	struct pv_arrays *arrays = pv_arrays_read(model->text, w->vg);
 	struct spread_request request = { .offline = offline, .arrays = arrays };
-	struct mir *store = NULL;
 	int r;
 
 	request.is_contiguous = !strcmp(vg_model_lv(model, name).alloc, "contiguous");
 	commit_log_named_pvs(w->change.log_pvs, &request.named);
 	r = mir_edit_store(model->text, w->vg, name, w->change.store_legs, request, mirrored, err);
-	if (!r && arrays && !mir_from_text(*mirrored, w->vg, name, &store, err) &&
-	    legs_common_array(arrays, store))
-		work_say("line WARNING: Two legs of the snapshot share an array, and fail "
-			 "together; see cmirrorctl domain %s.", w->vg);
-	mir_free(store);
+	if (!r && arrays)
+		r = arrays_check(w, name, *mirrored, arrays, err);
 	free(arrays);
-	return r ? r : store_prepare(w, name, *mirrored, offline, err);
+	if (r)
+		cm_err_wrap(err, "cannot mirror %s/%s (" POLICY_SNAPSHOT_OPT_OUT ")", w->vg, name);
+	return r;
 }
 
-/* A release made the snapshot without a mirror, so a policy alone fails no command. */
 static int mirrored_prepare(const struct work *w, const char *name, char **text,
 			    struct cm_errmsg *err)
 {
-	static const struct lv_word due[] = { { "tags", POLICY_TAG_DUE, true }, { 0 } };
 	struct vg_model *model = vg_model_parse(*text, w->vg, err);
-	struct cm_errmsg reason;
+	const char *offline = model ? offline_pvs_read(model, w->lv) : NULL;
 	char *mirrored = NULL;
-	int r = model ? mirror_try(w, name, model, &mirrored, err) : -EBADMSG;
+	int r = model ? mirror_place(w, name, model, offline, &mirrored, err) : -EBADMSG;
 
+	if (!r)
+		r = store_prepare(w, name, mirrored, offline, err);
 	vg_model_free(model);
 	free(r ? mirrored : *text);
-	if (!r) {
-		*text = mirrored;
-		return 0;
-	}
-	cm_err_wrap(err, "cannot mirror %s/%s", w->vg, name);
-	if (w->change.needs_log_copies)
-		return r;
-	reason = *err;
-	if (r == -EHOSTDOWN && !mir_edit_lv_words(*text, w->vg, name, due, &mirrored, err)) {
-		free(*text);
-		*text = mirrored;
-	}
-	r = store_prepare(w, name, *text, "", err);
 	if (!r)
-		work_say("line " POLICY_SNAPSHOT_WARNING " Reason: %s.", reason.text);
+		*text = mirrored;
+	return r;
+}
+
+/*
+ * A store that cmirrord refuses after the commit is lost. All origins are active by now, so they
+ * are counted already.
+ */
+int snapshot_mirrors_check(const struct work *w, struct cm_errmsg *err)
+{
+	uint32_t count = 0;
+	int r;
+
+	for (const struct work *each = w; each; each = each->next)
+		count += each->change.store_legs != 0;
+	r = count ? cmq_room(count, err) : 0;
+	if (r)
+		cm_err_wrap(err, "cannot add a mirrored store (" POLICY_SNAPSHOT_OPT_OUT ")");
 	return r;
 }
 

@@ -47,6 +47,8 @@ int snapshot_action_parse(const char *text, const struct mir *mir, struct snapsh
 /* Replaces *@text with one that has the new snapshot, and initializes its store. */
 int snapshot_creation_edit(const struct work *w, const struct snapshot_action *action, char **text,
 			   struct cm_errmsg *err) CM_MUST_CHECK;
+/* Before that, for the first LV: can the cluster run the mirrored stores of the whole change? */
+int snapshot_mirrors_check(const struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Before that, for the first LV of a set: checks the set as a whole, and tags its stores. */
 int snapshot_set_edit(struct work *w, const struct snapshot_action *action, char **text,
 		      struct cm_errmsg *err) CM_MUST_CHECK;

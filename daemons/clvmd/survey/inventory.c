@@ -156,12 +156,12 @@ static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_c
 		return;
 	doc_set_number(vg, "mirror_free_bytes", survey.mirror_free_bytes);
 	doc_set_number(vg, "fence_after", survey.policy.fence_after_s);
-	for (uint32_t i = 0; survey.policy.mirrors && i < survey.lv_count; i++) {
+	for (uint32_t i = 0; i < survey.lv_count; i++) {
 		const struct survey_lv *lv = &survey.lv[i];
 
 		if (lv->needs_mirror)
 			doc_set_add(doc_child(vg, "bare_stores"), lv->name);
-		if (policy_state_violates(lv->state))
+		if (survey.policy.mirrors && policy_state_violates(lv->state))
 			doc_set_add(doc_child(inventory, "violations"), lv->name);
 	}
 	vg_survey_free(&survey);

@@ -350,6 +350,14 @@ static int call_on_off(const char *verb, const char *uuid, bool is_on, struct cm
 	return r ? r : call(request, NULL, NULL, err);
 }
 
+int cmq_room(uint32_t count, struct cm_errmsg *err)
+{
+	char request[32];
+
+	(void)snprintf(request, sizeof(request), "room count=%u", count);
+	return call(request, NULL, NULL, err);
+}
+
 int cmq_quiesce(const char *uuid, bool is_on, struct cm_errmsg *err)
 {
 	return call_on_off("quiesce", uuid, is_on, err);

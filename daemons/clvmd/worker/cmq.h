@@ -67,6 +67,9 @@ struct cmq_outsiders {
 int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
 		  enum mir_client *client, struct cmq_outsiders *outsiders,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
+/* May @count more mirrors be activated in the cluster? -ENOSPC if not. */
+int cmq_room(uint32_t count, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* The legs to flush before marks are cleared. */
 int cmq_legs(const char *uuid, const struct mir_dev *leg, uint32_t leg_count,
 	     struct cm_errmsg *err) CM_MUST_CHECK;

@@ -34,7 +34,7 @@ state_enter() {
 	offline) on "$owner" cmirrorctl leg offline /dev/mapper/a ;;
 	moving) in_node "$owner" 'cmirrorctl resync pause $v/m && pvmove -b -n m $a $c' ;;
 	full) in_node "$owner" leave_one_extent ;;
-	snapshot | merging) in_node "$owner" 'lvcreate -s -L4m -n s $v/m $c' ;;
+	snapshot | merging) in_node "$owner" 'lvcreate -s -m0 -L4m -n s $v/m $c' ;;
 	esac
 	word=new
 	if [ "$state" = merging ]; then

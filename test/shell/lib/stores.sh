@@ -19,3 +19,14 @@ is_gone() {
 }
 
 all_healed() { wait_for 150 "good health" on "$(first_node)" cmirrorctl health --cluster; }
+
+# extents_leave COUNT ARRAY...: fills the rest of each with the LV filler_ARRAY.
+extents_leave() {
+	local array all used
+	for array in "${@:2}"; do
+		read -r all used < <(on 1 pvs --noheadings -o pv_pe_count,pv_pe_alloc_count \
+			"/dev/mapper/$array")
+		on 1 lvcreate -qq -m0 -an -Zn -l$((all - used - $1)) -n "filler_$array" vg \
+			"/dev/mapper/$array"
+	done
+}

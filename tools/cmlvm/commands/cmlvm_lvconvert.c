@@ -406,7 +406,7 @@ static bool store_can_convert(const struct vg_lv *lv, const struct opts *opts,
 			      struct cm_errmsg *why)
 {
 	cm_err_set(why, "this node needs the kernel module for that: install cmirror-dkms");
-	return !access(MODULE_DIR, F_OK) && store_can_be_mirrored(lv, 2, opts, why);
+	return !access(MODULE_DIR, F_OK) && stores_can_be_mirrored(lv, 1, 2, opts, why);
 }
 
 static int store_convert(struct convert *c, struct opts *opts)

@@ -57,6 +57,8 @@ int origin_read(const struct vg_lv *lv, const struct opts *opts, struct origin *
 		return STOCK_FAILED;
 	found.extent_sect = model->src.extent_sect;
 	found.size_sect = vg_model_lv(model, found.lv.lv).bytes / 512;
+	found.may_stay_exclusive = vg_tags_hold(vg_model_lv(model, found.lv.lv).tags,
+						POLICY_ACCEPTS_EXCLUSIVE);
 	for_each_lv(other, model) {
 		const struct dm_config_node *seg = mir_src_child(other, "segment1");
 

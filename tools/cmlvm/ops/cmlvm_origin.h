@@ -12,6 +12,7 @@ struct origin {
 	char name[2 * VG_NAME_MAX];	/* VG/LV */
 	uint64_t size_sect, extent_sect;
 	unsigned int snapshot_count;
+	bool may_stay_exclusive;	/* it has the tag POLICY_ACCEPTS_EXCLUSIVE */
 	bool is_merging;
 	char merging[VG_NAME_MAX];	/* that snapshot */
 	char invalid[VG_NAME_MAX];	/* a snapshot that is marked in the metadata, or "" */

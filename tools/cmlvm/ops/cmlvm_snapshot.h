@@ -16,6 +16,8 @@
 /* ---- cmlvm_snapshot_create.c ---- */
 
 int snapshot_create(struct opts *opts);
+/* Has clvmd take over an origin or mirror that plain LVM runs on this node. */
+int snapshot_take_over(const struct vg_lv *lv, const struct opts *opts);
 
 /* ---- cmlvm_snapshot_change.c; @lv may be of any kind ---- */
 
@@ -35,6 +37,8 @@ int snapshot_activation_change(const struct vg_lv *lv, enum opt_activation activ
 /* ---- cmlvm_snapshot_merge.c ---- */
 
 int snapshot_merge(struct opts *opts);
+/* Before a delayed merge can start: the other snapshots may have used the room that they got. */
+int snapshot_merge_renew_room(const struct origin *origin, const struct opts *opts);
 /* After a refresh of the origin @lv: starts a merge that was delayed, if that is possible now. */
 int snapshot_merge_start_delayed(const struct vg_lv *lv, const struct opts *opts);
 /*

@@ -22,6 +22,7 @@
 #include "lib/metadata/mir.h"
 #include "lib/metadata/store_layer.h"
 #include "lib/mirror/offline_pvs.h"
+#include "lib/mirror/vg_survey.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -30,7 +31,9 @@
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_candidates.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_newlegs.h"
@@ -154,6 +157,22 @@ static void store_command(const struct creation *c, const char *name, struct arg
 		resolve_pv_forward(c->opts->positional[i], words);
 }
 
+/* As for any mirror, a percentage of the space is a limit for all legs and logs together. */
+static uint64_t leg_share(const struct creation *c, uint64_t extents)
+{
+	const struct vg_model *model = metadata_model_quietly(c->lv.vg, c->opts);
+	uint64_t share = extents / c->legs, largest = 0;
+	struct vg_survey survey;
+	struct cm_errmsg ignored;
+
+	share -= share > 1;
+	if (model && !vg_survey_from_tree(model->tree, c->lv.vg, &survey, &ignored)) {
+		largest = vg_survey_largest(&survey, c->legs);
+		vg_survey_free(&survey);
+	}
+	return largest && largest < share ? largest : share;
+}
+
 /* 0 if the size is invalid, which the test run reports. */
 static uint64_t extents_asked(const struct creation *c)
 {
@@ -193,6 +212,8 @@ static int size_choose(struct creation *c)
 	if (percent && percent <= UINT32_MAX && !opts_has(c->opts, "size") &&
 	    (!strcasecmp(unit, "%ORIGIN") || !strcasecmp(unit, "%OR") || !strcasecmp(unit, "%O")))
 		count = c->extents = full - origin + (origin * percent + 99) / 100;
+	else if (c->legs && extents && strchr(extents, '%'))
+		count = c->extents = leg_share(c, extents_asked(c));
 	else
 		count = extents_asked(c);
 	if (count > full) {
@@ -296,7 +317,7 @@ int creation_change(struct creation *c, struct lv_change *change)
 	*change = (struct lv_change){
 		.vg = c->lv.vg, .lv = c->origin.lv.lv, .kind = "snapshot", .action = c->action,
 		.make = args_tabbed(&make), .store_legs = c->legs,
-		.needs_log_copies = c->needs_legs, .log_pvs = args_tabbed(&named),
+		.needs_log_copies = c->legs, .log_pvs = args_tabbed(&named),
 	};
 	args_free(&named);
 	args_free(&make);
@@ -310,19 +331,19 @@ static int commit(struct creation *c)
 	return creation_change(c, &change) ? -EINVAL : edit_commit(&c->origin.lv, c->opts, change);
 }
 
-bool creation_can_be_shared(const struct opts *opts)
+bool creation_can_be_shared(const struct creation *c)
 {
 	struct cm_errmsg ignored;
 
-	return !access(MODULE_DIR, F_OK) && !opts_has_any(opts, "major minor persistent") &&
+	return c->origin.snapshot_count < CSNAP_STORES_PER_ORIGIN && !access(MODULE_DIR, F_OK) &&
+	       !opts_has_any(c->opts, "major minor persistent") &&
 	       !ctl_client_call(CSNAPD_SOCKET, "status", STATUS_TIMEOUT_S, NULL, NULL, &ignored);
 }
 
 /* A temporary activation is shared, so that a guest can start meanwhile on any node. */
 static bool needs_exclusive(const struct creation *c)
 {
-	return (c->origin.lv.is_mirror || c->origin.lv.is_cow_origin) &&
-	       !creation_can_be_shared(c->opts);
+	return (c->origin.lv.is_mirror || c->origin.lv.is_cow_origin) && !creation_can_be_shared(c);
 }
 
 /* Sets *may_collide if it has failed without creating anything, perhaps because of the name. */
@@ -331,9 +352,11 @@ static int create(struct creation *c, bool is_active, bool *may_collide)
 	int r, code = creation_check(c);
 
 	*may_collide = code != STOCK_OK;
+	code = code ?: creations_check_mirrors(c, 1);
 	if (code != STOCK_OK || opts_has(c->opts, "test"))
 		return code;
-	if (!is_active && needs_exclusive(c) && join_exclusively(&c->origin.lv, c->opts))
+	if (snapshot_take_over(&c->origin.lv, c->opts) ||
+	    (!is_active && needs_exclusive(c) && join_exclusively(&c->origin.lv, c->opts)))
 		return STOCK_FAILED;
 	r = commit(c);
 	/* This node cannot run the snapshot in shared mode. */
@@ -363,13 +386,13 @@ static int create_with_free_name(struct creation *c, const struct vg_lv *lv, boo
 int creation_read_legs(struct creation *c, const struct vg_lv *lv, struct opts *opts)
 {
 	const char *given = opts_value(opts, "mirrors");
-	unsigned long mirrors = vg_policy_snapshot_mirrors(lv->policy);
+	unsigned long mirrors = 0;
 	static struct args argv;
 	char *end = NULL;
 
 	for (const struct opt_given *at = opts->given; at < opts->given + opts->given_count; at++)
-		if (!strcmp(at->name, "addtag") && !strcmp(at->value, POLICY_TAG_EXEMPT))
-			mirrors = 0;
+		c->has_given_legs |= !strcmp(at->name, "addtag") &&
+				     !strcmp(at->value, POLICY_TAG_EXEMPT);
 	if (given)
 		mirrors = strtoul(given, &end, 10);
 	if (given && (end == given || *end || mirrors >= MIR_LEGS_MAX)) {
@@ -378,11 +401,11 @@ int creation_read_legs(struct creation *c, const struct vg_lv *lv, struct opts *
 		return STOCK_INVALID;
 	}
 	c->legs = mirrors ? (uint32_t)mirrors + 1 : 0;
-	c->needs_legs = given && mirrors;
+	c->has_given_legs |= given != NULL;
 	if (!given || *opts->unknown)
 		return STOCK_OK;
 	opts_set(opts, "mirrors", NULL);
-	if (mirrors < lv->policy.mirrors) {
+	if (!mirrors || mirrors < lv->policy.mirrors) {
 		opts_add_flag(opts, "addtag");
 		opts->given[opts->given_count - 1].value = POLICY_TAG_EXEMPT;
 	}
@@ -393,18 +416,51 @@ int creation_read_legs(struct creation *c, const struct vg_lv *lv, struct opts *
 	return STOCK_OK;
 }
 
-int creation_choose_legs(struct creation *c, const struct vg_lv *lv, bool is_for_clvmd)
+void creation_choose_legs(struct creation *c, const struct vg_lv *lv)
 {
-	struct cm_errmsg why = { "plain LVM runs its origin, or clvmd is not running" };
+	uint32_t mirrors = vg_policy_store_mirrors(lv->policy,
+						   lv->is_mirror && !lv->is_moving_plain);
 
-	if (!c->legs || (is_for_clvmd && store_can_be_mirrored(lv, c->legs, c->opts, &why)))
+	if (!c->has_given_legs)
+		c->legs = mirrors ? mirrors + 1 : 0;
+}
+
+static int mirror_refuse(const char *why)
+{
+	(void)fprintf(stderr, "  Cannot mirror the snapshot: %s. " POLICY_SNAPSHOT_OPT_OUT ".\n",
+		      why);
+	return STOCK_FAILED;
+}
+
+int creations_check_mirrors(const struct creation *c, size_t count)
+{
+	uint32_t mirrored = 0, legs = 0;
+	struct cm_errmsg why;
+
+	for (size_t i = 0; i < count; i++) {
+		mirrored += c[i].legs != 0;
+		legs = c[i].legs ?: legs;
+	}
+	return !mirrored || stores_can_be_mirrored(&c->origin.lv, mirrored, legs, c->opts, &why) ?
+	       STOCK_OK : mirror_refuse(why.text);
+}
+
+int snapshot_take_over(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (!(lv->is_mirror || lv->is_cow_origin) || vg_lv_mode_here(lv) != VG_LV_STOCK)
 		return STOCK_OK;
-	c->legs = 0;
-	if (c->needs_legs)
-		(void)fprintf(stderr, "  Cannot mirror the snapshot: %s.\n", why.text);
-	else if (!opts_has(c->opts, "quiet"))
-		(void)fprintf(stderr, "  " POLICY_SNAPSHOT_WARNING " Reason: %s.\n", why.text);
-	return c->needs_legs ? STOCK_FAILED : STOCK_OK;
+	if (exclusive_take_over(lv))
+		return STOCK_FAILED;
+	hand_over_restore_log(lv, opts);
+	return STOCK_OK;
+}
+
+/* Only clvmd can run a mirrored store. */
+static bool may_take_over(const struct vg_lv *lv, const struct opts *opts)
+{
+	return lv->is_active_here && (lv->is_mirror || lv->is_linear || lv->is_cow_origin) &&
+	       !opts_has_any(opts, "nolocking lockopt") && !hand_over_is_requested() &&
+	       clvmd_is_running();
 }
 
 static bool may_activate(const struct vg_lv *lv, const struct opts *opts)
@@ -430,6 +486,11 @@ bool creation_await_turn(const char *vg)
 	return fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) && !flock(fd, LOCK_EX);
 }
 
+static int plain_create(const struct vg_lv *lv, const struct opts *opts)
+{
+	return lv_refuses(lv, opts, DO_SNAPSHOT_PLAIN) ? STOCK_FAILED : SNAPSHOT_PASS;
+}
+
 int snapshot_create(struct opts *opts)
 {
 	struct creation c = { .opts = opts };
@@ -448,14 +509,16 @@ int snapshot_create(struct opts *opts)
 		return code;
 	if (creation_await_turn(lv.vg) && !change_find(opts, 0, &lv))
 		return SNAPSHOT_PASS;
-	is_active = is_shared(&lv, opts);
+	if (creation_read_legs(&c, &lv, opts))
+		return STOCK_INVALID;
+	creation_choose_legs(&c, &lv);
+	is_active = is_shared(&lv, opts) || (c.legs && may_take_over(&lv, opts));
 	is_for_clvmd = is_active || may_activate(&lv, opts);
-	code = creation_read_legs(&c, &lv, opts) ?: creation_choose_legs(&c, &lv, is_for_clvmd);
-	if (code != STOCK_OK)
-		return code;
+	if (c.legs && !is_for_clvmd)
+		return mirror_refuse("plain LVM runs its origin, or clvmd is not running");
 	if (!is_for_clvmd || !(is_active || c.legs || stores_are_mirrored(&lv, opts, NULL) ||
 			       vg_is_degraded(lv.vg, opts)))
-		return SNAPSHOT_PASS;
+		return plain_create(&lv, opts);
 	if (creation_refuses_options(&lv, opts))
 		return STOCK_INVALID;
 	code = precheck_command("lvcreate", opts);

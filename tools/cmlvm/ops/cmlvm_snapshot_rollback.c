@@ -107,7 +107,8 @@ static int origins_claim(struct rollback *r)
 	for_each_member(m, r) {
 		const struct vg_lv *lv = &m->origin.lv;
 
-		if (!is_shared(lv) && (join_exclusively(lv, r->opts) || snapshot_set_take_over(lv)))
+		if (!is_shared(lv) &&
+		    (join_exclusively(lv, r->opts) || snapshot_take_over(lv, r->opts)))
 			return STOCK_FAILED;
 	}
 	for_each_member(m, r) {

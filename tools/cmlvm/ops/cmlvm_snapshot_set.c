@@ -13,7 +13,6 @@
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot_create.h"
@@ -39,12 +38,6 @@ bool snapshot_set_is_supported(const struct vg_lv *lv)
 	(void)fprintf(stderr, "  clvmd on %s runs an older release, without snapshot sets: update "
 		      "it there first.\n", node.name);
 	return false;
-}
-
-int snapshot_set_take_over(const struct vg_lv *lv)
-{
-	return (lv->is_mirror || lv->is_cow_origin) && vg_lv_mode_here(lv) == VG_LV_STOCK &&
-	       exclusive_take_over(lv) ? STOCK_FAILED : STOCK_OK;
 }
 
 /* An LV of another VG can be a PV of this one, and a PV's name can look like an LV's. */
@@ -151,14 +144,15 @@ static int member_check(struct set_creation *set, size_t nr)
 	(void)snprintf(c->name, sizeof(c->name), "%s_%s", lv->lv, set->name);
 	if (change_is_refused(lv, set->opts) || origin_read(lv, set->opts, &c->origin))
 		return STOCK_FAILED;
+	creation_choose_legs(c, lv);
 	if (!c->origin.is_merging)	/* an activation would start that */
-		return creation_choose_legs(c, lv, true) ?: creation_check(c);
+		return creation_check(c);
 	(void)fprintf(stderr, "  Snapshot %s is being merged into %s: wait until that has "
 		      "finished.\n", c->origin.merging, c->origin.name);
 	return STOCK_FAILED;
 }
 
-/* LVM's test runs have each had all the free space. */
+/* LVM's test runs have each had all the free space. clvmd places the further legs, or refuses. */
 static int room_check(const struct set_creation *set)
 {
 	const struct vg_model *model = metadata_model(set->origin->vg, set->opts);
@@ -167,7 +161,7 @@ static int room_check(const struct set_creation *set)
 	if (!model)
 		return STOCK_FAILED;
 	for (const struct creation *c = set->member; c < set->member + set->count; c++)
-		needed += c->extent_count * (c->needs_legs ? c->legs : 1);
+		needed += c->extent_count;
 	for_each_pv(pv, model)
 		available += vg_model_pv_free(model, pv);
 	if (needed <= available)
@@ -179,9 +173,9 @@ static int room_check(const struct set_creation *set)
 
 static int origins_join(const struct set_creation *set)
 {
-	bool can_be_shared = creation_can_be_shared(set->opts);
-
 	for (const struct vg_lv *lv = set->origin; lv < set->origin + set->count; lv++) {
+		bool can_be_shared = creation_can_be_shared(&set->member[lv - set->origin]);
+
 		if (can_be_shared || change_is_live(lv) ? !join_also(lv, set->opts) :
 							  !join_exclusively(lv, set->opts))
 			continue;
@@ -190,7 +184,7 @@ static int origins_join(const struct set_creation *set)
 		return STOCK_FAILED;
 	}
 	for (const struct vg_lv *lv = set->origin; lv < set->origin + set->count; lv++)
-		if (snapshot_set_take_over(lv))
+		if (snapshot_take_over(lv, set->opts))
 			return STOCK_FAILED;
 	return STOCK_OK;
 }
@@ -231,7 +225,7 @@ static int create(struct set_creation *set)
 	code = snapshot_set_is_supported(set->origin) ? name_choose(set) : STOCK_FAILED;
 	for (size_t i = 0; code == STOCK_OK && i < set->count; i++)
 		code = member_check(set, i);
-	code = code ?: room_check(set);
+	code = code ?: room_check(set) ?: creations_check_mirrors(set->member, set->count);
 	if (code == STOCK_OK && !opts_has(set->opts, "test"))
 		code = commit(set);
 	if (code != STOCK_OK)

@@ -17,8 +17,6 @@
 int snapshot_set_create(const struct vg_lv *first, struct opts *opts);
 /* Can the cluster change a set with @lv? Prints why not. */
 bool snapshot_set_is_supported(const struct vg_lv *lv);
-/* Has clvmd take over an origin or mirror that plain LVM runs on this node. */
-int snapshot_set_take_over(const struct vg_lv *lv);
 
 /* ---- cmlvm_snapshot_rollback.c ---- */
 

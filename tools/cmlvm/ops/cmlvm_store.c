@@ -90,24 +90,30 @@ static void reply_line(void *is_refused, const char *key, const char *value)
 }
 
 /* An older release cannot activate the origin of such a store, and does not know this request. */
-static bool has_older_node(const struct vg_lv *lv)
+static bool nodes_can_mirror(const struct vg_lv *lv, struct cm_errmsg *why)
 {
-	struct cm_errmsg ignored;
-	bool is_refused = false;
+	bool has_older_node = false;
 
-	return cluster_request(TIMEOUT_S, reply_line, &is_refused, &ignored, "copy-query %s online",
-			       lv->dm_uuid) || is_refused;
+	if (cluster_request(TIMEOUT_S, reply_line, &has_older_node, why, "copy-query %s online",
+			    lv->dm_uuid))
+		return false;
+	cm_err_set(why, "every node needs this release of clvmd, and log format 2");
+	return !has_older_node && log_copies_are_supported();
 }
 
-bool store_can_be_mirrored(const struct vg_lv *lv, uint32_t legs, const struct opts *opts,
-			   struct cm_errmsg *why)
+bool stores_can_be_mirrored(const struct vg_lv *lv, uint32_t count, uint32_t legs,
+			    const struct opts *opts, struct cm_errmsg *why)
 {
 	const struct vg_model *vg = metadata_model(lv->vg, opts);
+	/* The one mirror that would take as much metadata, with the layers of the stores. */
+	uint32_t as_legs = count * (legs + 2) - 1;
+	char request[32];
 
-	cm_err_set(why, "every node needs this release of clvmd, and log format 2");
-	return vg && log_copies_are_supported() && !has_older_node(lv) &&
-	       !metadata_room_check(vg->text, lv->vg, vgtext_room(vg->pvs), legs + 1, why) &&
-	       ctl_client_call(CMIRRORD_SOCKET, "room", TIMEOUT_S, NULL, NULL, why) != -ENOSPC;
+	(void)snprintf(request, sizeof(request), "room count=%u", count);
+	cm_err_set(why, "its VG is unreadable");
+	return vg && nodes_can_mirror(lv, why) &&
+	       !metadata_room_check(vg->text, lv->vg, vgtext_room(vg->pvs), as_legs, why) &&
+	       ctl_client_call(CMIRRORD_SOCKET, request, TIMEOUT_S, NULL, NULL, why) != -ENOSPC;
 }
 
 static int unmirrored_warn(const char *vg, const char *name)

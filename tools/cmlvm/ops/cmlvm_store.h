@@ -15,9 +15,9 @@ bool store_find_mirrored(const struct vg_lv *snapshot, const struct opts *opts,
 /* Of an origin or one of its snapshots: appends their names to @names, which may be NULL. */
 bool stores_are_mirrored(const struct vg_lv *lv, const struct opts *opts, struct args *names);
 
-/* Can the cluster run one more mirrored store? */
-bool store_can_be_mirrored(const struct vg_lv *lv, uint32_t legs, const struct opts *opts,
-			   struct cm_errmsg *why);
+/* Can the cluster run @count more mirrored stores in the VG of @lv, with @legs each? */
+bool stores_can_be_mirrored(const struct vg_lv *lv, uint32_t count, uint32_t legs,
+			    const struct opts *opts, struct cm_errmsg *why);
 /* With a warning. Returns an exit code. */
 int store_unmirror(const char *vg, const char *name, const struct opts *opts);
 /* The same, by a @change that removes all legs but a current one. */

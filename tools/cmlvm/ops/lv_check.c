@@ -98,6 +98,8 @@ static int probe_origin(struct lv_check *check, enum lv_state state)
 
 	if (!check->origin && origin_read(check->lv, check->opts, &own) != STOCK_OK)
 		return -1;
+	if (state == LV_MAY_STAY_EXCLUSIVE)
+		return origin->may_stay_exclusive;
 	if (state == LV_HAS_MAX_SNAPSHOTS) {
 		cm_err_set(&check->detail, "%u", origin->snapshot_count);
 		return origin->snapshot_count >= CSNAP_STORES_PER_ORIGIN;
@@ -145,6 +147,7 @@ static int probe(void *ctx, enum lv_state state)
 	case LV_OFFLINE_LEG:	return probe_leg_states(check, state);
 	case LV_HAS_INVALID_SNAPSHOT:
 	case LV_HAS_MAX_SNAPSHOTS:
+	case LV_MAY_STAY_EXCLUSIVE:
 	case LV_MERGING:	return probe_origin(check, state);
 	case LV_VG_OTHER_LOCKS:
 		cm_err_set(&check->detail, "%s", lv->lock_name);

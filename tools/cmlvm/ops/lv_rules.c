@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "lib/mirror/vg_policy.h"
 
 #define STATES_MAX 3
 #define NOT(state) (-(state))
@@ -31,6 +32,8 @@
 #define NEEDS_MODULE "{lv} has snapshots, which need the kernel module in shared mode: install " \
 	"cmirror-dkms, or remove them."
 #define MAX_SNAPSHOTS "{lv} has {detail} snapshots, which is the maximum in shared mode."
+#define ENDS_SHARING MAX_SNAPSHOTS " With more, it could neither migrate nor start shared. " \
+	"Remove one, or accept that: lvchange --addtag " POLICY_ACCEPTS_EXCLUSIVE " {lv}"
 #define HAND_OVER "hand it to plain LVM"
 
 static const struct lv_rule {
@@ -85,10 +88,14 @@ static const struct lv_rule {
 	/* lvcreate */
 	{ DO_CREATE_MIRROR, { LV_VG_OTHER_LOCKS },
 	  NEEDS_DLM "use --type raid1 for an LV on a single node." },
-	{ DO_SNAPSHOT_LIVE, { LV_HAS_MAX_SNAPSHOTS, NOT(LV_EXCLUSIVE_HERE) }, MAX_SNAPSHOTS },
 	/* Incus takes a snapshot in exclusive mode, and could not start the guest afterwards. */
 	{ DO_SNAPSHOT_LIVE, { LV_NODE_LOCAL, LV_HAS_MAX_SNAPSHOTS }, MAX_SNAPSHOTS },
-	{ DO_STACK_PLAIN, { LV_NODE_LOCAL, LV_HAS_MAX_SNAPSHOTS }, MAX_SNAPSHOTS },
+	{ DO_SNAPSHOT_LIVE, { LV_HAS_MAX_SNAPSHOTS, LV_LIVE, NOT(LV_EXCLUSIVE_HERE) },
+	  MAX_SNAPSHOTS },
+	{ DO_SNAPSHOT_LIVE, { LV_HAS_MAX_SNAPSHOTS, NOT(LV_MAY_STAY_EXCLUSIVE) }, ENDS_SHARING },
+	{ DO_SNAPSHOT_PLAIN, { LV_ORIGIN, LV_NODE_LOCAL, LV_HAS_MAX_SNAPSHOTS }, MAX_SNAPSHOTS },
+	{ DO_SNAPSHOT_PLAIN, { LV_ORIGIN, LV_HAS_MAX_SNAPSHOTS, NOT(LV_MAY_STAY_EXCLUSIVE) },
+	  ENDS_SHARING },
 	{ DO_STACK_PLAIN, { LV_HAS_INVALID_SNAPSHOT }, INVALID("use it as an origin") },
 	{ DO_STACK_PLAIN, { NOT(LV_PLAIN_HERE), LV_DEGRADED }, DEGRADED("use it as an origin") },
 

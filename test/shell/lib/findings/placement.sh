@@ -54,15 +54,14 @@ finding_log_at_risk() {
 }
 
 finding_store_at_risk() {
-	on 1 lvcreate -qq -s -L 8M -n extra vg/data /dev/mapper/a
+	on 1 lvcreate -qq -s -m0 -L 8M -n extra vg/data /dev/mapper/a
 	cp "$RIG_DIR"/word-{data,extra}
 	rewrite data
-	on 1 cmirrorctl policy vg --mirrors 1
+	on 1 lvchange --deltag cmirror_exempt vg/extra
 	raised 'vg/extra, array east'
 	follow 1 'cmirrorctl policy'
 	ended
 	view_wait 1 '.snapshots[].mirrored' true
-	on 1 cmirrorctl policy vg --mirrors 0
 }
 
 finding_metadata_at_risk() {

@@ -4,7 +4,7 @@
 
 # snapshot_create SIZE [PV]: vg/extra.
 snapshot_create() {
-	on 1 lvcreate -qq -s -L "$1" -n extra vg/data "${2:-/dev/mapper/a}"
+	on 1 lvcreate -qq -s -m0 -L "$1" -n extra vg/data "${2:-/dev/mapper/a}"
 	cp "$RIG_DIR"/word-{data,extra}
 }
 
@@ -74,4 +74,20 @@ finding_snapshot_no_server() {
 	ended 'warning node-down'
 	rewrite data
 	node_return
+}
+
+finding_exclusive_only() {
+	local tag=cmirror_accept=exclusive-only
+	on 1 'lvchange -aey vg/data && for i in {1..16}; do
+		lvcreate -qq -s -m0 -l1 -n s$i --addtag many vg/data || exit; done'
+	check_refusal 1 "neither migrate.*--addtag $tag vg/data" lvcreate -s -l1 vg/data
+	on 1 'udevadm settle; lvchange -an vg/data'
+	check_refusal 1 "$tag" lvcreate -s -m0 -l1 vg/data
+	on 1 "lvchange --addtag $tag vg/data && lvcreate -qq -s -l1 -n last vg/data &&
+		lvchange --deltag $tag vg/data"
+	raised 'vg/data.*it has 17 snapshots'
+	follow 1 lvchange
+	ended
+	on 1 "lvremove -qq -y @many vg/last && lvchange --deltag $tag vg/data &&
+		lvchange -ay vg/data"
 }

@@ -1,0 +1,49 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Near the limit of mirrors, snapshots are created whole or refused before anything changes.
+# long
+# subjects: scale snapshots
+# rig: single-arrays --module all --mem 3G --token 30000 --script-time 1800
+. "$RIG_SRC/test/shell/lib/stores.sh"
+. "$RIG_SRC/test/shell/lib/many-mirrors.sh"
+
+maximum=1024
+refused() {
+	local before
+	before=$(on 1 lvs -a -o name,devices vg)
+	check_refusal 1 "$1" lvcreate -s -L3M "${@:2}"
+	same "$(on 1 lvs -a -o name,devices vg)" "$before" "the LVs after a refusal"
+}
+
+arrays_vg a b
+on 1 vgchange -qq -s 1M vg
+for lv in one two; do
+	on 1 lvcreate -qq -y -m1 -L2M -n $lv vg
+	word_fill $lv old 2
+done
+
+echo "== room for one more"
+udev_stop
+on 1 "dmsetup create --concise 'void0,,,,0 128 zero;void1,,,,0 128 zero'
+	for i in {1..$((maximum - 3))}; do
+		echo other\$i,,,,0 128 cmirror cmirror-core 3 other\$i 128 nosync 2 \
+			/dev/mapper/void{0,1}\\ 0 1 handle_errors
+	done | paste -sd ';' | xargs -d '\\n' dmsetup create --concise"
+udev_start
+refused 'so 2 more do not fit.*-m0' -n set vg/one vg/two
+on 1 lvchange -an vg/two
+on 1 lvcreate -qq -s -L3M -n snap vg/one
+refused "[(]-m0.*$maximum mirrors are active" -n late vg/two
+
+echo "== room for the set"
+on 1 'lvremove -qq -y vg/snap && dmsetup remove other1 && lvchange -ay vg/two'
+on 1 lvcreate -qq -s -L3M -n set vg/one vg/two
+for lv in one two; do
+	word_fill $lv new 2
+	word_check vg/${lv}_set old 2
+done
+udev_stop
+on 1 "dmsetup remove -S 'name =~ ^other' && dmsetup remove void0 void1"
+udev_start
+on 1 lvremove -qq -y @cmirror_set=vg/set
+arrays_remove
