@@ -72,9 +72,9 @@ for lv in data idle; do
 	wait_sync vg/$lv
 	word_put 1 $lv 0 old
 	on 1 "lvchange -an vg/$lv && lvchange -aey vg/$lv"
-	on 1 lvcreate -qq -s -L4M -n ${lv}_a vg/$lv /dev/mapper/a
+	on 1 lvcreate -qq -s -m0 -L4M -n ${lv}_a vg/$lv /dev/mapper/a
 done
-on 1 lvcreate -qq -s -L4M -n data_b vg/data /dev/mapper/b
+on 1 lvcreate -qq -s -m0 -L4M -n data_b vg/data /dev/mapper/b
 word_put 1 idle 0 new
 on 1 lvchange -an vg/idle
 snapshot_take a
@@ -100,7 +100,7 @@ on 1 lvcreate -qq -s -L4M -n store --addtag cmirror_exempt vg/merged /dev/mapper
 word_put 1 merged 0 new
 snapshot_take c
 word_put 1 merged 1 new
-on 1 'lvchange -an vg/merged && lvconvert -qq --merge vg/store'
+on 1 'lvchange -an vg/merged && lvconvert -qq --merge --force vg/store'
 snapshot_restore c
 check_refusal 1 'lvremove vg/store' lvchange -aey vg/merged
 on 1 'lvremove -qq -y vg/store && lvchange -asy vg/merged'

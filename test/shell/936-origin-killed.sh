@@ -53,8 +53,8 @@ for phase in suspended committed; do	# of the merge, and not of a conversion bef
 	on 1 lvcreate -s -L 4M -n snap --addtag cmirror_exempt vg/data
 	sum=$(sum_of snap)
 	scatter data
-	killed worker $phase lvconvert --merge -b vg/snap
-	! has_snapshot || on 1 lvconvert --merge -i 1 vg/snap
+	killed worker $phase lvconvert --merge --force -b vg/snap
+	! has_snapshot || on 1 lvconvert --merge --force -i 1 vg/snap
 	wait_for 60 "the merge" is_merged data
 	same "$(sum_of data)" "$sum" "the origin"
 	wait_for 60 "the removal" is_settled

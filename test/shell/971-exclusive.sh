@@ -38,8 +38,8 @@ resizefs() {
 snapshots() {
 	local sum
 	guest_start data
-	on 1 lvcreate -s -L 4M -n one vg/data /dev/mapper/b
-	on 1 lvcreate -s -L 4M -n lost vg/data /dev/mapper/a
+	on 1 lvcreate -s -m0 -L 4M -n one vg/data /dev/mapper/b
+	on 1 lvcreate -s -m0 -L 4M -n lost vg/data /dev/mapper/a
 	sum=$(sum_of one)
 	check_refusal 1 'kernel module' lvchange -asy vg/data
 	on 1 'lvrename vg/one kept && lvextend -L 8M vg/kept && lvextend -L 12M vg/data'
@@ -80,7 +80,9 @@ snapshots() {
 
 	echo "== a merge waits for the next activation of an open origin"
 	guest_start data
-	on 1 lvconvert --merge vg/kept | has 'next activation'
+	on 1 test -d /sys/module/dm_log_cmirror ||
+		check_refusal 1 'kernel module.*--force' lvconvert --merge vg/kept
+	on 1 lvconvert --merge --force vg/kept | has 'next activation'
 	on 1 'lvrename vg/data disk && lvrename vg/disk data'
 	guest_stop data
 	on 1 'lvchange -an vg/data && lvchange -aey vg/data'
@@ -92,13 +94,14 @@ snapshots() {
 degraded_merge() {
 	local sum
 	sum=$(sum_of data)
-	on 1 lvcreate -s -L 4M -n undo vg/data /dev/mapper/b
+	on 1 lvcreate -s -m0 -L 4M -n undo vg/data /dev/mapper/b
 	scatter data
-	on 1 lvcreate -s -L 4M -n away vg/data /dev/mapper/a
+	on 1 lvcreate -s -m0 -L 4M -n away vg/data /dev/mapper/a
 	array_fail a
 	legs_wait 'failed current'
 	check_refusal 1 'PV of it is missing' lvconvert --merge vg/away
-	on 1 lvconvert --merge -i 1 vg/undo
+	check_refusal 1 'vg/away is unreadable' lvconvert --merge vg/undo
+	on 1 lvconvert --merge --force -i 1 vg/undo
 	same "$(sum_of data)" "$sum" "the origin"
 	health_says 'vg/away: the snapshot is invalid'
 	on 1 lvremove -y vg/away
@@ -112,10 +115,10 @@ crash_in_merge() {
 	sum=$(half_sum_of data)
 	on 1 lvcreate -s -L 4M -n undo --addtag cmirror_exempt vg/data /dev/mapper/c
 	scatter data
-	on 1 lvcreate -s -L 4M -n later vg/data /dev/mapper/b
+	on 1 lvcreate -s -m0 -L 4M -n later vg/data /dev/mapper/b
 	later=$(sum_of later)
 	array_slow c 1500
-	on 1 lvconvert --merge -b vg/undo
+	on 1 lvconvert --merge --force -b vg/undo
 	guest_start data
 	check_refusal 1 'merg' lvremove -y vg/undo
 	check_refusal 1 'merg' lvcreate -s -L 4M vg/data
@@ -144,7 +147,7 @@ hand_over() {
 	wait_for 30 "the alarm" health_says 'vg/data: plain LVM runs'
 	on 1 cmirrorctl status | has 'vg/data: plain LVM runs'
 	guest_start data
-	on 1 lvcreate -s -L 4M -n plain vg/data
+	on 1 lvcreate -s -m0 -L 4M -n plain vg/data
 	sum=$(sum_of plain)
 	on 1 'exec 3< /dev/vg/plain; lvchange -aey vg/data 3<&-'
 	runs_ours data

@@ -30,7 +30,7 @@ volumes_create() {
 }
 
 # ACTIVITY_prepare and _begin run before the loss, _during in the outage, and _end after the return.
-snapshot_prepare() {	# the tag keeps its merge on one array
+snapshot_prepare() {	# with --force, the tag keeps its merge on one array
 	on 1 lvcreate -qq -s -L 4M -n "$1-snap" --addtag cmirror_exempt "vg/$1" /dev/mapper/c
 }
 snapshot_during() { scatter "$1"; }
@@ -51,7 +51,7 @@ merge_prepare() {
 }
 merge_begin() {
 	array_slow c 3000
-	bg 1 "merge-$1" lvconvert --merge -i 5 "vg/$1-snap"
+	bg 1 "merge-$1" lvconvert --merge --force -i 5 "vg/$1-snap"
 	wait_for 90 "the merge into $1" is_merging "$1"
 }
 merge_runs() { is_merging "$1"; }

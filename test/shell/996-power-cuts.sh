@@ -71,6 +71,7 @@ cut_and_check
 lies_on e
 
 echo "== with a new snapshot, during a move onto a write cache"
+on 1 cmirrorctl policy vg --snapshot-mirrors no
 on 1 lvcreate -qq -s -L8M -n snap vg/data $pv/d
 on 1 dd if=/dev/zero of=$pv/c bs=1M seek=1 count=16 oflag=direct conv=fsync status=none
 frozen=$(sum_of snap) before=("${synced[@]}")
@@ -92,7 +93,7 @@ same "$(sum_of snap)" "$frozen" "the snapshot"
 echo "== during a merge"
 scatter data
 array_slow d 1000
-on 1 lvconvert -qq -b --merge vg/snap
+on 1 lvconvert -qq -b --merge --force vg/snap
 sleep 5
 is_merging data
 array_destage d

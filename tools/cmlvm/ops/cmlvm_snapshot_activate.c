@@ -53,6 +53,9 @@ static int origin_change(struct origin *origin, enum opt_activation activation,
 {
 	const struct vg_lv *lv = &origin->lv;
 
+	/* The next activation starts the merge at once. A shutdown must not fail for it. */
+	if (opt_activation_is_off(activation) && lv->lock == VG_LOCK_DLM)
+		(void)snapshot_merge_renew_room(origin, opts);
 	if (!vg_lv_is_ours(lv))
 		return plain_change(origin, opts);
 	if (opt_activation_is_off(activation) && !change_is_live(lv))

@@ -32,14 +32,13 @@
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
+#include "tools/cmlvm/ops/cmlvm_merge_prepare.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot_set.h"
-#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define STATUS_TIMEOUT_S 10
 #define POLL_MS 500
-#define OPEN_WAIT_MS 3000U
 
 static int plain_merge(const struct vg_lv *lv, const struct opts *opts)
 {
@@ -61,6 +60,18 @@ static bool merge_runs(const struct vg_lv *origin)
 	(void)snprintf(path, sizeof(path), CLVMD_ORIGIN_FORMAT "/" CLVMD_ORIGIN_MERGE,
 		       origin->dm_uuid);
 	return !access(path, F_OK);
+}
+
+static int prepare(const struct origin *origin, const char *snapshot, const struct opts *opts)
+{
+	return merges_prepare(&(struct merge_request){ &origin->lv, snapshot }, 1, opts);
+}
+
+int snapshot_merge_renew_room(const struct origin *origin, const struct opts *opts)
+{
+	return origin->is_merging && origin->snapshot_count > 1 && origin->lv.is_active_here &&
+	       !merge_runs(&origin->lv) && !dmdev_is_type(origin->lv.dm_uuid, "snapshot-merge") ?
+	       prepare(origin, origin->merging, opts) : STOCK_OK;
 }
 
 /* Returns false if the merge cannot go on. */
@@ -109,7 +120,8 @@ int snapshot_merge_finish(struct origin *origin, const struct opts *opts)
 	if (merge_runs(lv))
 		return merge_wait(origin, opts);
 	/* A delayed merge starts only with a new activation. */
-	if ((lv->is_active_here && act_change(lv, OPT_ACT_OFF_LOCAL, opts) != STOCK_OK) ||
+	if (snapshot_merge_renew_room(origin, opts) != STOCK_OK ||
+	    (lv->is_active_here && act_change(lv, OPT_ACT_OFF_LOCAL, opts) != STOCK_OK) ||
 	    origin_read(lv, opts, origin) != STOCK_OK)
 		return STOCK_FAILED;
 	if (!origin->is_merging)
@@ -145,7 +157,9 @@ int snapshot_merge_start_delayed(const struct vg_lv *lv, const struct opts *opts
 	if (origin_read(lv, opts, &origin) != STOCK_OK)
 		return STOCK_FAILED;
 	(void)snprintf(action, sizeof(action), "merge %s", origin.merging);
-	return origin.is_merging && !vg_lv_is_open_here(lv) && edit_commit(lv, opts, change) ?
+	if (!origin.is_merging || vg_lv_is_open_here(lv))
+		return STOCK_OK;
+	return snapshot_merge_renew_room(&origin, opts) || edit_commit(lv, opts, change) ?
 	       STOCK_FAILED : STOCK_OK;
 }
 
@@ -220,8 +234,6 @@ static int merge_exclusive(const struct vg_lv *lv, struct origin *origin, const 
 		.kind = "snapshot", .action = action,
 	};
 
-	if (!origin->is_merging && store_mirror_for_merge(lv, &origin->lv, opts) != STOCK_OK)
-		return STOCK_FAILED;
 	(void)snprintf(action, sizeof(action), "merge %s", lv->lv);
 	if (edit_commit(&origin->lv, opts, change) || origin_read(lv, opts, origin) != STOCK_OK)
 		return STOCK_FAILED;
@@ -237,19 +249,34 @@ static int merge_exclusive(const struct vg_lv *lv, struct origin *origin, const 
 	return opts_has(opts, "background") ? STOCK_OK : merge_wait(origin, opts);
 }
 
-/* udev can take seconds to close a device that was just written. */
 bool merge_finds_open(const struct vg_lv *lv)
 {
-	uint64_t end_ms = cm_clock_ms() + OPEN_WAIT_MS;
 	char node[128] = "this node";
 
-	while (cm_clock_ms() < end_ms)
-		if (!vg_lv_is_open_here(lv))
-			return false;
+	if (!merge_stays_open(lv))
+		return false;
 	if (forward_is_received())
 		(void)gethostname(node, sizeof(node) - 1);
 	(void)fprintf(stderr, "  %s/%s is in use on %s.\n", lv->vg, lv->lv, node);
 	return true;
+}
+
+/* The exclusive activation would find that too, but only after the preparation. */
+static bool is_open_elsewhere(const struct origin *origin)
+{
+	struct lv_user node;
+
+	if (!users_find_opener(&origin->lv, &node))
+		return false;
+	(void)fprintf(stderr, "  %s: %s or a snapshot of it is in use.\n", node.name, origin->name);
+	return true;
+}
+
+static int open_refuse(const struct vg_lv *lv, const struct origin *origin)
+{
+	(void)fprintf(stderr, "  Cannot merge %s/%s: %s and its snapshots must be closed on all "
+		      "nodes.\n", lv->vg, lv->lv, origin->name);
+	return STOCK_FAILED;
 }
 
 static int merge_shared(const struct vg_lv *lv, struct origin *origin, const struct opts *opts)
@@ -257,13 +284,13 @@ static int merge_shared(const struct vg_lv *lv, struct origin *origin, const str
 	enum clvmd_scope scope = merge_scope(&origin->lv);
 	int code = STOCK_FAILED;
 
-	interrupts_defer();
-	if (merge_finds_open(&origin->lv) || merge_finds_open(lv) ||
-	    exclusive_activate(&origin->lv, CLVMD_ALL, opts)) {
-		(void)fprintf(stderr, "  Cannot merge %s/%s: %s and its snapshots must be closed "
-			      "on all nodes.\n", lv->vg, lv->lv, origin->name);
+	if (merge_finds_open(&origin->lv) || merge_finds_open(lv) || is_open_elsewhere(origin))
+		return open_refuse(lv, origin);
+	if (prepare(origin, lv->lv, opts) != STOCK_OK)
 		return STOCK_FAILED;
-	}
+	interrupts_defer();
+	if (exclusive_activate(&origin->lv, CLVMD_ALL, opts))
+		return open_refuse(lv, origin);
 	if (interrupts_seen())
 		(void)fprintf(stderr, "  Interrupted: %s/%s is not merged.\n", lv->vg, lv->lv);
 	else
@@ -322,11 +349,9 @@ static int merge_inactive(const struct vg_lv *lv, const struct origin *origin,
 	if (origin_refuses(origin, opts, DO_MERGE_PLAIN) ||
 	    lv_refuses(&origin->lv, opts, DO_CHANGE_INACTIVE))
 		return STOCK_FAILED;
-	if (!is_ours)
+	code = merge_test_run(lv, opts) ?: prepare(origin, lv->lv, opts);
+	if (code == STOCK_OK && !is_ours)
 		return plain_merge(lv, opts);
-	code = merge_test_run(lv, opts);
-	if (code == STOCK_OK && !origin->is_merging)
-		code = store_mirror_for_merge(lv, &origin->lv, opts);
 	if (code == STOCK_OK)	/* the conversion could not have run under that lock */
 		code = lv_check_refuses(&check, DO_CHANGE_INACTIVE) ? STOCK_FAILED :
 		       metadata_edit(lv->vg, opts, merge_flag_set, lv);
@@ -351,6 +376,28 @@ static bool merge_target(const struct vg_lv *lv, const struct opts *opts, struct
 		forward_target(&origin, opts, node));
 }
 
+/* Plain LVM would think neither of the redundancy of the origin, nor of its other snapshots. */
+static bool needs_preparation(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct origin origin;
+
+	return lv->is_snapshot && lv->lock == VG_LOCK_DLM && !origin_read(lv, opts, &origin) &&
+	       (origin.lv.is_mirror || origin.snapshot_count > 1);
+}
+
+/* To mirror the store, clvmd takes the origin over. */
+static int merge_plain_origin(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct origin origin;
+	int code = origin_read(lv, opts, &origin) ?: merge_test_run(lv, opts) ?:
+		   prepare(&origin, lv->lv, opts) ?: origin_read(lv, opts, &origin);
+
+	if (code != STOCK_OK)
+		return code;
+	return origin.lv.is_cow_origin && vg_lv_is_ours(&origin.lv) ?
+	       merge_exclusive(lv, &origin, opts) : plain_merge(lv, opts);
+}
+
 static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct opts without_names = *opts;
@@ -362,7 +409,8 @@ static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 	if (merge_target(lv, opts, &node))
 		return forward_run_on(&node, "lvconvert", lv, 1, &without_names);
 	if (!lv->is_snapshot || !vg_lv_is_ours(lv))
-		return plain_merge(lv, opts);
+		return needs_preparation(lv, opts) ? merge_plain_origin(lv, opts) :
+						     plain_merge(lv, opts);
 	if (origin_read(lv, opts, &origin) != STOCK_OK)
 		return STOCK_FAILED;
 	if (!origin.lv.is_active_here)
@@ -370,10 +418,13 @@ static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 	if (change_is_refused(lv, opts) || clvmd_ping())
 		return STOCK_FAILED;
 	code = merge_test_run(lv, opts);
-	if (code != STOCK_OK || opts_has(opts, "test"))
+	if (code != STOCK_OK)
 		return code;
-	return clvmd_is_exclusive(lv->vg, lv->origin) ? merge_exclusive(lv, &origin, opts) :
-							merge_shared(lv, &origin, opts);
+	if (!opts_has(opts, "test") && !clvmd_is_exclusive(lv->vg, lv->origin))
+		return merge_shared(lv, &origin, opts);
+	code = prepare(&origin, lv->lv, opts);
+	return code != STOCK_OK || opts_has(opts, "test") ? code :
+							    merge_exclusive(lv, &origin, opts);
 }
 
 static int lvs_find(const struct opts *opts, size_t index, struct vg_lvs *lvs)
@@ -488,7 +539,7 @@ static bool needs_cmirror(const struct vg_lv *lv, const struct opts *opts)
 	if (lv->lock != VG_LOCK_DLM || vg_lv_is_ours(lv))
 		return vg_lv_is_ours(lv);
 	model = metadata_model_quietly(lv->vg, opts);
-	return model && snapshot_set_find(model, lv->lv, &set);
+	return (model && snapshot_set_find(model, lv->lv, &set)) || needs_preparation(lv, opts);
 }
 
 static bool suspect_refuse(const struct vg_lv *lv, const struct opts *opts)

@@ -15,9 +15,9 @@
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
+#include "tools/cmlvm/ops/cmlvm_merge_prepare.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot_merge.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot_set.h"
-#include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 struct member {
@@ -96,6 +96,15 @@ static int check(struct rollback *r)
 	return STOCK_OK;
 }
 
+static int prepare(struct rollback *r)
+{
+	struct merge_request requests[LV_SET_MAX], *request = requests;
+
+	for_each_member(m, r)
+		*request++ = (struct merge_request){ &m->origin.lv, m->snapshot->lv };
+	return merges_prepare(requests, r->count, r->opts);
+}
+
 static bool is_shared(const struct vg_lv *lv)
 {
 	return change_is_live(lv) && !clvmd_is_exclusive(lv->vg, lv->lv);
@@ -130,8 +139,6 @@ static int start(struct rollback *r)
 	struct lv_change changes[LV_SET_MAX], *change = changes;
 
 	for_each_member(m, r) {
-		if (store_mirror_for_merge(m->snapshot, &m->origin.lv, r->opts))
-			return STOCK_FAILED;
 		(void)snprintf(m->action, sizeof(m->action), "rollback %s", m->snapshot->lv);
 		*change++ = (struct lv_change){
 			.vg = m->snapshot->vg, .lv = m->snapshot->origin, .kind = "snapshot",
@@ -203,7 +210,7 @@ int snapshot_set_roll_back(const struct snapshot_set *set, const struct vg_lvs *
 	*r = (struct rollback){ .set = set, .opts = opts, .count = members->count };
 	for (size_t i = 0; i < r->count; i++)
 		r->member[i].snapshot = &members->lv[i];
-	code = check(r);
+	code = check(r) ?: prepare(r);
 	if (code == STOCK_OK && !opts_has(opts, "test"))
 		code = start(r) ?: follow(r);
 	if (code != STOCK_OK && is_untouched(r))

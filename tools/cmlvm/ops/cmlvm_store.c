@@ -2,11 +2,9 @@
 #include "tools/cmlvm/ops/cmlvm_store.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "lib/daemon/cluster_request.h"
 #include "lib/daemon/ctl.h"
@@ -26,11 +24,9 @@
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
-#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_log_copies.h"
 
 #define TIMEOUT_S 60
-#define POLL_MS 500
 
 static struct mir *mir_read(const struct vg_lv *lv, const char *name, const struct opts *opts)
 {
@@ -134,76 +130,6 @@ int store_drop_legs(const struct vg_lv *store, const struct opts *opts, struct l
 	interrupts_defer();
 	return edit_commit(store, opts, change) ? STOCK_FAILED :
 						  unmirrored_warn(store->vg, store->lv);
-}
-
-enum copy_state { COPY_NONE, COPY_RUNNING, COPY_DONE };
-
-static enum copy_state copy_state_read(const struct mir *mir)
-{
-	struct leg_view view;
-	uint32_t legs;
-
-	if (!mir || mir->is_plain)
-		return COPY_NONE;
-	leg_view_read(mir, &view);
-	legs = view.legs.set.images & ~view.unreadable & ~leg_view_down(&view);
-	if (!legs_are_several(legs))
-		return COPY_NONE;
-	return view.states.gen && !legs_are_several(legs & view.states.current) ? COPY_RUNNING :
-										  COPY_DONE;
-}
-
-static bool is_redundant(const struct vg_lv *lv, const struct opts *opts)
-{
-	struct mir *mir = lv->is_mirror && !lv->is_moving_plain ? mir_read(lv, lv->lv, opts) : NULL;
-	enum copy_state state = copy_state_read(mir);
-
-	mir_free(mir);
-	return state != COPY_NONE;
-}
-
-/* lvconvert would not wait for an inactive LV, and would go on waiting after a leg has failed. */
-static bool copy_complete(const struct vg_lv *snapshot, bool is_linear, const struct opts *opts)
-{
-	enum copy_state state;
-	struct mir *store;
-
-	if (!clvmd_is_running() || join_begin(snapshot, opts) ||
-	    (is_linear && act_self(snapshot->vg, snapshot->lv, opts, "lvconvert", "-qq", "--yes",
-				   "--background", "--mirrors=1")))
-		return false;
-	store = mir_read(snapshot, snapshot->lv, opts);
-	while ((state = copy_state_read(store)) == COPY_RUNNING && !interrupts_seen() &&
-	       vg_lv_mode_here(snapshot) != VG_LV_INACTIVE)
-		(void)poll(NULL, 0, POLL_MS);
-	mir_free(store);
-	return state == COPY_DONE;
-}
-
-int store_mirror_for_merge(const struct vg_lv *snapshot, const struct vg_lv *origin,
-			   const struct opts *opts)
-{
-	struct mir *mir = mir_read(snapshot, snapshot->lv, opts);
-	const char *vg = snapshot->vg, *name = snapshot->lv;
-	bool is_linear = mir && mir->is_plain, is_copied;
-	bool needs_copy = mir && !mir_tags_have(mir->tag, POLICY_TAG_EXEMPT) &&
-			  (is_linear || copy_state_read(mir) == COPY_RUNNING);
-
-	mir_free(mir);
-	if (!needs_copy || opts_has(opts, "test") || access(MODULE_DIR, F_OK) ||
-	    !is_redundant(origin, opts))
-		return STOCK_OK;
-	(void)printf("  Mirroring snapshot %s/%s for the merge.\n", vg, name);
-	(void)fflush(stdout);
-	is_copied = copy_complete(snapshot, is_linear, opts);
-	if (interrupts_seen()) {
-		(void)fprintf(stderr, "  Interrupted: %s/%s is not merged.\n", vg, name);
-		return STOCK_FAILED;
-	}
-	if (!is_copied)
-		(void)fprintf(stderr, "  WARNING: %s/%s is not mirrored, so %s/%s depends on its "
-			      "array until the merge ends.\n", vg, name, vg, origin->lv);
-	return join_end(opts, STOCK_OK);
 }
 
 static int reprint(const void *with_layers, const char *text, char **edited, struct cm_errmsg *err)

@@ -28,13 +28,6 @@ int store_drop_legs(const struct vg_lv *store, const struct opts *opts, struct l
  */
 int stores_run_flat(const struct opts *opts, size_t vg_count);
 
-/*
- * During a merge, data of @origin exists only in the store. If the origin is redundant, this
- * therefore mirrors the store and waits for the copy, or warns. Returns an exit code.
- */
-int store_mirror_for_merge(const struct vg_lv *snapshot, const struct vg_lv *origin,
-			   const struct opts *opts);
-
 /* Runs vgchange --locktype none. Plain LVM cannot manage mirrored stores, so they keep one leg. */
 int stores_run_to_local(const struct opts *opts);
 
