@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/kinds/snapshot_kind.h"
+#include "daemons/clvmd/kinds/snapshot_trim.h"
 #include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/late_writes.h"
@@ -41,7 +42,7 @@ static const struct work_ops *const workers[] = {
 	&work_confirm_ops, &work_redundancy_ops, &work_witness_ops, &work_visible_pvs_ops,
 	&work_metadata_seen_ops, &work_snapshot_mark_ops, &work_snapshot_invalidate_ops,
 	&work_scrub_record_ops, &work_scrub_digest_ops, &work_scrub_load_ops,
-	&work_scrub_suspects_ops,
+	&work_scrub_suspects_ops, &work_origin_trim_ops,
 	&work_commit_check_ops, &work_force_metadata_ops, &work_heal_yield_ops,
 	&work_lv_devices_ops, &work_rollback_ops, &work_unlocked_rollback_ops,
 	&work_leg_change_ops, &work_lv_witness_ops, &work_copy_query_ops,

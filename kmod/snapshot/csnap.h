@@ -9,6 +9,7 @@
 
 #include <linux/device-mapper.h>
 #include <linux/net.h>
+#include <linux/rbtree.h>
 
 #include "compat/workqueue.h"
 #include "shared/csnap_mirror.h"
@@ -39,10 +40,29 @@ struct csnap_cache {
 int csnap_cache_create(struct csnap_cache *cache, u64 origin_chunks);
 void csnap_cache_destroy(struct csnap_cache *cache);
 bool csnap_cache_is_preserved(const struct csnap_cache *cache, u64 chunk, u32 count);
+/* How many of @count chunks from @chunk on are known to be copied, or else are not. */
+u32 csnap_cache_run(const struct csnap_cache *cache, u64 chunk, u32 count, bool is_preserved);
 void csnap_cache_add_preserved(struct csnap_cache *cache, u64 chunk, u32 count);
 /* Returns the store chunk, or 0 if none is known. */
 u32 csnap_cache_exception(const struct csnap_cache *cache, u64 chunk);
 void csnap_cache_add_exception(struct csnap_cache *cache, u64 chunk, u32 store_chunk);
+
+/* ---- csnap_trims.c: these may sleep ---- */
+
+struct csnap_trims {
+	spinlock_t lock;	/* for the rest */
+	struct rb_root tree;
+	u32 count;
+	sector_t floor;		/* nothing below it is recorded, so that clvmd comes to an end */
+};
+
+struct csnap_target;
+
+/* A range for which there is no room is left out. */
+void csnap_trims_add(struct csnap_trims *trims, sector_t start, sector_t end);
+void csnap_trims_forget(struct csnap_trims *trims, sector_t end);
+int csnap_trims_message(struct csnap_target *target, unsigned int argc, char **argv, char *result,
+			unsigned int maxlen);
 
 /* ---- csnap_store.c ---- */
 
@@ -81,6 +101,7 @@ struct csnap_store {
 	bool is_invalid;
 	u32 mode;			/* CSNAP_MODE_* */
 	struct csnap_cache cache;
+	struct csnap_trims trims;
 	sector_t origin_sect;
 	char id[CSNAP_ID_BYTES];
 	struct list_head link;

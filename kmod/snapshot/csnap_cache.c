@@ -70,14 +70,23 @@ static u32 group_mask(u64 group, u64 chunk, u64 end)
 	return BIT_ULL(min(end, first + GROUP_CHUNKS) - first) - BIT_ULL(max(chunk, first) - first);
 }
 
-bool csnap_cache_is_preserved(const struct csnap_cache *cache, u64 chunk, u32 count)
+u32 csnap_cache_run(const struct csnap_cache *cache, u64 chunk, u32 count, bool is_preserved)
 {
 	u64 group, end = chunk + count;
 
-	for (group = chunk / GROUP_CHUNKS; group * GROUP_CHUNKS < end; group++)
-		if (group_mask(group, chunk, end) & ~group_bitmap(cache, group))
-			return false;
-	return true;
+	for (group = chunk / GROUP_CHUNKS; group * GROUP_CHUNKS < end; group++) {
+		u32 bitmap = group_bitmap(cache, group);
+		u32 others = group_mask(group, chunk, end) & (is_preserved ? ~bitmap : bitmap);
+
+		if (others)
+			return group * GROUP_CHUNKS + __ffs(others) - chunk;
+	}
+	return count;
+}
+
+bool csnap_cache_is_preserved(const struct csnap_cache *cache, u64 chunk, u32 count)
+{
+	return csnap_cache_run(cache, chunk, count, true) == count;
 }
 
 void csnap_cache_add_preserved(struct csnap_cache *cache, u64 chunk, u32 count)

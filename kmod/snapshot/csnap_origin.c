@@ -41,11 +41,6 @@ static void first_write(struct csnap_target *target, struct bio *bio)
 	struct origin_bio *write = dm_per_bio_data(bio, target->ti->per_io_data_size);
 	u32 i;
 
-	/* A discard is only advice, and copying for it would let fstrim fill the stores. */
-	if (bio_op(bio) == REQ_OP_DISCARD) {
-		bio_endio(bio);
-		return;
-	}
 	if (bio->bi_opf & REQ_NOWAIT) {
 		bio_wouldblock_error(bio);
 		return;
@@ -61,6 +56,40 @@ static void first_write(struct csnap_target *target, struct bio *bio)
 	csnap_bio_ask(&write->io);
 }
 
+/*
+ * Copying for a discard would let fstrim fill the stores. Its first chunks are passed on if every
+ * store has them, and otherwise held back for a store that lacks them.
+ */
+static int discard_map(struct csnap_target *target, struct bio *bio)
+{
+	sector_t start = bio->bi_iter.bi_sector;
+	u32 i = target->store_count;
+
+	if (bio->bi_opf & REQ_NOWAIT) {
+		bio_wouldblock_error(bio);
+		return DM_MAPIO_SUBMITTED;
+	}
+	while (i--) {
+		struct csnap_store *store = target->store[i];
+		u64 chunk = start >> store->chunk_shift;
+		u32 count = csnap_chunk_count(store, bio), copied;
+
+		if (start >= target->size_sect[i] || READ_ONCE(store->is_invalid))
+			continue;
+		copied = csnap_cache_run(&store->cache, chunk, count, true);
+		count = copied ?: csnap_cache_run(&store->cache, chunk, count, false);
+		csnap_bio_limit(bio, store, count ?: 1);	/* the cache may have changed */
+		if (copied)
+			continue;
+		if (target->size_sect[i] < bio_end_sector(bio))
+			dm_accept_partial_bio(bio, target->size_sect[i] - start);
+		csnap_trims_add(&store->trims, start, bio_end_sector(bio));
+		bio_endio(bio);
+		return DM_MAPIO_SUBMITTED;
+	}
+	return DM_MAPIO_REMAPPED;
+}
+
 static int origin_map(struct dm_target *ti, struct bio *bio)
 {
 	struct csnap_target *target = ti->private;
@@ -69,6 +98,8 @@ static int origin_map(struct dm_target *ti, struct bio *bio)
 	bio_set_dev(bio, target->origin->bdev);
 	if (bio_op(bio) == REQ_OP_READ || !bio_sectors(bio))
 		return DM_MAPIO_REMAPPED;
+	if (bio_op(bio) == REQ_OP_DISCARD)
+		return discard_map(target, bio);
 	for (i = 0; i < target->store_count; i++) {
 		if (needs_copy(target, i, bio)) {
 			first_write(target, bio);
@@ -110,6 +141,14 @@ static int origin_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 	return csnap_target_ctr(ti, argc, argv, origin_parse);
 }
 
+static int origin_message(struct dm_target *ti, unsigned int argc, char **argv, char *result,
+			  unsigned int maxlen)
+{
+	if (argc && strstarts(argv[0], "trims"))
+		return csnap_trims_message(ti->private, argc, argv, result, maxlen);
+	return csnap_target_message(ti, argc, argv, result, maxlen);
+}
+
 static void origin_status(struct dm_target *ti, status_type_t type, unsigned int flags,
 			  char *result, unsigned int maxlen)
 {
@@ -120,7 +159,7 @@ static void origin_status(struct dm_target *ti, status_type_t type, unsigned int
 
 struct target_type csnap_origin_type = {
 	.name = "csnap-origin",
-	.version = { 1, 1, 0 },
+	.version = { 1, 2, 0 },
 	.features = DM_TARGET_SINGLETON | DM_TARGET_NOWAIT,
 	.module = THIS_MODULE,
 	.ctr = origin_ctr,
@@ -129,6 +168,6 @@ struct target_type csnap_origin_type = {
 	.presuspend = csnap_target_presuspend,
 	.resume = csnap_target_resume,
 	.status = origin_status,
-	.message = csnap_target_message,
+	.message = origin_message,
 	.iterate_devices = csnap_target_iterate_devices,
 };

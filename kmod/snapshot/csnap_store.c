@@ -27,6 +27,7 @@ static char *arguments_check(const char *id, u32 chunk_sect, sector_t origin_sec
 
 static void store_free(struct csnap_store *store)
 {
+	csnap_trims_forget(&store->trims, S64_MAX);
 	csnap_cache_destroy(&store->cache);
 	kvfree(store);
 }
@@ -37,6 +38,7 @@ static struct csnap_store *store_create(const char *id, u32 chunk_sect, sector_t
 
 	if (!store)
 		return NULL;
+	spin_lock_init(&store->trims.lock);
 	if (csnap_cache_create(&store->cache, DIV_ROUND_UP_ULL(origin_sect, chunk_sect))) {
 		store_free(store);
 		return NULL;

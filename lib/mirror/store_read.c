@@ -49,8 +49,51 @@ bool store_is_invalid(const struct mir_snapshot *snapshot)
 	       !memcmp(block, "SnAp\0\0\0", 8);
 }
 
-static bool chunk_add(struct store_chunks *chunks, const uint64_t entry[2])
+int64_t store_list_read(struct store_list *list, uint64_t first)
 {
+	_Alignas(SNAP_BLOCK_BYTES) uint64_t block[BLOCK_ENTRIES][2];
+	uint32_t chunk_sect = list->chunk_sect;
+
+	if (!chunk_sect || chunk_sect * 512ULL % sizeof(block))
+		return -1;
+	if (list->read(list->ctx, 0, (uint8_t *)block))
+		return -EIO;
+	if (memcmp(block, "SnAp\1\0\0", 8) != 0)	/* the magic and the flag "valid" */
+		return block[0][0] ? -1 : 0;		/* 0: it was never active */
+	list->has_begun = ((uint8_t *)block)[STORE_BEGUN_OFFSET];
+	for (uint64_t count = first - first % BLOCK_ENTRIES;; count++) {
+		uint64_t at = snap_area_chunk(chunk_sect, count) * chunk_sect * 512 +
+			      count % snap_area_entries(chunk_sect) * SNAP_EXCEPTION_BYTES;
+
+		if (at >= list->size_bytes)
+			return (int64_t)count;
+		if (!(count % BLOCK_ENTRIES) && list->read(list->ctx, at, (uint8_t *)block))
+			return -EIO;
+		if (!block[count % BLOCK_ENTRIES][1])
+			return (int64_t)count;
+		if (list->each && count >= first &&
+		    !list->each(list->ctx, le64toh(block[count % BLOCK_ENTRIES][0]),
+				le64toh(block[count % BLOCK_ENTRIES][1])))
+			return -ENOMEM;
+	}
+}
+
+struct source_reader {
+	const struct mir_sub *source;
+	struct store_chunks *chunks;
+};
+
+static int source_read(void *ctx, uint64_t off, uint8_t *block)
+{
+	const struct source_reader *reader = ctx;
+
+	return sub_read(reader->source, off, block, SNAP_BLOCK_BYTES);
+}
+
+static bool chunk_add(void *ctx, uint64_t origin_chunk, uint64_t store_chunk)
+{
+	struct store_chunks *chunks = ((struct source_reader *)ctx)->chunks;
+
 	if (!(chunks->count & (chunks->count + 1))) {
 		size_t room = 2 * chunks->count + 1;
 		uint64_t *grown = reallocarray(chunks->chunk, room, sizeof(*grown));
@@ -59,8 +102,8 @@ static bool chunk_add(struct store_chunks *chunks, const uint64_t entry[2])
 			return false;
 		chunks->chunk = grown;
 	}
-	chunks->chunk[chunks->count++] = le64toh(entry[0]);
-	chunks->used_chunks = MAX(chunks->used_chunks, le64toh(entry[1]) + 1);
+	chunks->chunk[chunks->count++] = origin_chunk;
+	chunks->used_chunks = MAX(chunks->used_chunks, store_chunk + 1);
 	return true;
 }
 
@@ -68,30 +111,15 @@ static bool chunk_add(struct store_chunks *chunks, const uint64_t entry[2])
 static int64_t exceptions_read(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun,
 			       struct store_chunks *chunks)
 {
-	_Alignas(SNAP_BLOCK_BYTES) uint64_t block[BLOCK_ENTRIES][2];
+	struct store_list list = {
+		.chunk_sect = chunk_sect, .size_bytes = source ? source->len_sect * 512 : 0,
+		.read = source_read, .each = chunks ? chunk_add : NULL,
+		.ctx = &(struct source_reader){ source, chunks },
+	};
+	int64_t count = source ? store_list_read(&list, 0) : -1;
 
-	*has_begun = false;
-	if (!source || !chunk_sect || chunk_sect * 512ULL % sizeof(block))
-		return -1;
-	if (sub_read(source, 0, (uint8_t *)block, sizeof(block)))
-		return -EIO;
-	if (memcmp(block, "SnAp\1\0\0", 8) != 0)	/* the magic and the flag "valid" */
-		return block[0][0] ? -1 : 0;		/* 0: it was never active */
-	*has_begun = ((uint8_t *)block)[STORE_BEGUN_OFFSET];
-	for (uint64_t count = 0;; count++) {
-		uint64_t at = snap_area_chunk(chunk_sect, count) * chunk_sect * 512 +
-			      count % snap_area_entries(chunk_sect) * SNAP_EXCEPTION_BYTES;
-
-		if (at >= source->len_sect * 512)
-			return (int64_t)count;
-		if (!(count % BLOCK_ENTRIES) &&
-		    sub_read(source, at, (uint8_t *)block, sizeof(block)))
-			return -EIO;
-		if (!block[count % BLOCK_ENTRIES][1])
-			return (int64_t)count;
-		if (chunks && !chunk_add(chunks, block[count % BLOCK_ENTRIES]))
-			return -ENOMEM;
-	}
+	*has_begun = list.has_begun;
+	return count;
 }
 
 int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun)

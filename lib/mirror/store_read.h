@@ -13,6 +13,20 @@ const struct mir_sub *store_source(const struct mir_snapshot *snapshot);
 /* By its header; false if that cannot be read. */
 bool store_is_invalid(const struct mir_snapshot *snapshot);
 
+/* The exceptions of a store, wherever it is read from. */
+struct store_list {
+	uint32_t chunk_sect;
+	uint64_t size_bytes;
+	int (*read)(void *ctx, uint64_t off, uint8_t *block);	/* SNAP_BLOCK_BYTES, aligned */
+	/* Or NULL. Returns false if it lacks memory. */
+	bool (*each)(void *ctx, uint64_t origin_chunk, uint64_t store_chunk);
+	void *ctx;
+	bool has_begun;		/* output: its merge */
+};
+
+/* Visits those from number @first on. Returns their total, -EIO, -ENOMEM or -1 (invalid). */
+int64_t store_list_read(struct store_list *list, uint64_t first);
+
 /* -EIO if @source is unreadable, and -1 if it is NULL or invalid. */
 int64_t store_exceptions(const struct mir_sub *source, uint32_t chunk_sect, bool *has_begun);
 

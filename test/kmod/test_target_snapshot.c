@@ -225,6 +225,18 @@ static void origin_move_to_loop(void)
 	close(config.fd);
 }
 
+static void held_discards(void)
+{
+	IS_STR(device_message(ORIGIN, "trims a 0"), "2400 7200 ", "its range is recorded");
+	device_message(ORIGIN, "trims_add a 80 88 96 104 2000 2400");
+	device_message(ORIGIN, "trims_add a 88 96 24 16");
+	IS_STR(device_message(ORIGIN, "trims a 0"), "80 104 2000 7200 ", "ranges are joined");
+	IS_STR(device_message(ORIGIN, "trims a 104"), "2000 7200 ", "and listed from a sector on");
+	device_message(ORIGIN, "trims_forget a 3000");
+	device_message(ORIGIN, "trims_add a 0 8");
+	IS_STR(device_message(ORIGIN, "trims a 0"), "3000 7200 ", "forgotten ones stay so");
+}
+
 static void discards_and_zeroes(void)
 {
 	uint64_t range[2] = { 300 * BLOCK_BYTES, 600 * BLOCK_BYTES };
@@ -235,6 +247,7 @@ static void discards_and_zeroes(void)
 	blocks_fill(REAL, 899, 1, OLD);
 	OK(!ioctl(origin, BLKDISCARD, range), "a discard needs no server");
 	IS_INT(block_get(REAL, 899), OLD, "and keeps data that the snapshot needs");
+	held_discards();
 	pid = fork();
 	if (!pid)	/* this call never falls back to ordinary writes */
 		_exit(!!fallocate(origin, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, range[0],

@@ -73,7 +73,7 @@ bg_wait victim 60
 wait_for 60 "the recovery" on 2 '! ls /run/cmirror/clvmd | grep "frozen\|change$"'
 on 2 fsfreeze -u /run/fs/plain
 all_are_thawed
-on 2 'kill $(cat /run/hidden /run/raw); : > /run/hidden; rmdir /run/fs/hidden'
+on 2 'kill $(cat /run/hidden /run/raw); : > /run/hidden; rm -r /run/fs/hidden'
 bg_wait container 30 || :
 bg_wait raw 30 || :
 on_all 'umount /run/fs/* && rmdir /run/fs/* && cryptsetup close secret'

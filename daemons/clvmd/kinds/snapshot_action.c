@@ -24,7 +24,7 @@ static const struct {
 	{ "extend", ACTION_EXTEND, 2 }, { "update", ACTION_UPDATE, 2 },
 	{ "reload", ACTION_RELOAD, 1 }, { "grow", ACTION_GROW, 1 }, { "merge", ACTION_MERGE, 2 },
 	{ "merged", ACTION_REMOVE, 1 }, { "prune", ACTION_PRUNE, 1 },
-	{ "rollback", ACTION_MERGE, 2 },
+	{ "rollback", ACTION_MERGE, 2 }, { "trim", ACTION_TRIM, 2 },
 };
 
 int snapshot_action_parse(const char *text, const struct mir *mir, struct snapshot_action *action,

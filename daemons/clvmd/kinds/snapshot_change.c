@@ -171,7 +171,7 @@ static int prepare(struct transaction *t, struct cm_errmsg *err)
 	r = driver_check(t, err);
 	if (!r && action->type == ACTION_CREATE)
 		fs_freeze_prepare(w->dm_uuid);
-	if (!r && action->type == ACTION_REMOVE)
+	if (!r && (action->type == ACTION_REMOVE || action->type == ACTION_TRIM))
 		r = stack_check_closed(named_snapshot(w->mir), err);
 	if (!r && (action->type == ACTION_REMOVE || action->type == ACTION_MERGE))
 		r = local_store_record_invalid(named_snapshot(w->mir), err);
@@ -243,6 +243,15 @@ static int merge_suspend(struct transaction *t, struct cm_errmsg *err)
 	return r ? r : stack_merge_allow(w->dm_uuid, err);
 }
 
+/* The discards change the snapshot, so it must not be read again. Its server keeps recording. */
+static int trim_suspend(struct transaction *t, struct cm_errmsg *err)
+{
+	const struct mir_snapshot *snapshot = mir_snapshot_find(t->w->mir, change.action.name);
+	int r = snapshot->is_marked_invalid ? dmdev_message(snapshot->dm_uuid, "abort", err) : 0;
+
+	return r ? r : stack_origin_suspend(t->w, err);
+}
+
 static int action_suspend(struct transaction *t, struct cm_errmsg *err)
 {
 	enum snapshot_action_type type = change.action.type;
@@ -255,6 +264,8 @@ static int action_suspend(struct transaction *t, struct cm_errmsg *err)
 		return first_suspend(t, err);
 	if (type == ACTION_MERGE)
 		return merge_suspend(t, err);
+	if (type == ACTION_TRIM)
+		return trim_suspend(t, err);
 	r = type == ACTION_REMOVE ? removal_suspend(t, err) : stack_origin_suspend(t->w, err);
 	return r || !suspends_data() ? r : data_suspend(t, change.action.moves_data, err);
 }

@@ -16,7 +16,7 @@
 #define STATUS_WAIT_S	20
 #define SERVER_WAIT_S	60U
 
-static const char *store_id(const char *snapshot)
+const char *cluster_store_id(const char *snapshot)
 {
 	return snapshot + strlen("LVM-");
 }
@@ -56,6 +56,11 @@ int cluster_check_node(uint32_t new_count, struct cm_errmsg *err)
 bool cluster_can_grow(void)
 {
 	return dmdev_has_target_version(ORIGIN_TARGET, 1, 1);
+}
+
+bool cluster_holds_trims(void)
+{
+	return dmdev_has_target_version(ORIGIN_TARGET, 1, 2);
 }
 
 static uint64_t snapshot_len_sect(const struct mir *mir, const struct mir_snapshot *snapshot)
@@ -104,7 +109,7 @@ static int store_describe(const struct mir *mir, const struct mir_snapshot *snap
 		.chunk_sect = snapshot->chunk_sect,
 		.origin_sect = MIN(mir->len_sect, CSNAP_ORIGIN_CHUNKS_MAX * snapshot->chunk_sect),
 	};
-	memcpy(store->id, store_id(snapshot->dm_uuid), sizeof(store->id));
+	memcpy(store->id, cluster_store_id(snapshot->dm_uuid), sizeof(store->id));
 	memcpy(store->origin_uuid, mir->dm_uuid + RECORD_VG_ID_LEN, sizeof(store->origin_uuid));
 	(void)snprintf(store->vg, sizeof(store->vg), "%s", mir->vg_name);
 	(void)snprintf(store->lv, sizeof(store->lv), "%s", snapshot->store.lv_name);
@@ -201,7 +206,7 @@ static int snapshot_update(const struct stack *stack, const struct mir_snapshot 
 /* A csnapd that is away reads the size when it returns. */
 static int store_resize(const struct mir *store, uint32_t *cookie, struct cm_errmsg *err)
 {
-	int r = csnapd_resize(CSNAPD_SOCKET, store_id(store->dm_uuid), err);
+	int r = csnapd_resize(CSNAPD_SOCKET, cluster_store_id(store->dm_uuid), err);
 
 	(void)cookie;
 	return r == -ECONNREFUSED ? 0 : r;
@@ -210,7 +215,7 @@ static int store_resize(const struct mir *store, uint32_t *cookie, struct cm_err
 static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errmsg *err)
 {
 	(void)cookie;
-	return csnapd_detach(CSNAPD_SOCKET, store_id(snapshot), err);
+	return csnapd_detach(CSNAPD_SOCKET, cluster_store_id(snapshot), err);
 }
 
 const struct snapshot_driver cluster_driver = {

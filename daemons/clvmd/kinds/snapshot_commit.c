@@ -8,6 +8,7 @@
 #include "daemons/clvmd/kinds/move_kind.h"
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 #include "daemons/clvmd/kinds/snapshot_stack.h"
+#include "daemons/clvmd/kinds/snapshot_trim.h"
 #include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/transaction/commit_steps.h"
@@ -221,7 +222,9 @@ static int prepare(struct work *w, struct cm_errmsg *err)
 		return prune_check(w, err);
 	if (action.type == ACTION_CREATE || action.type == ACTION_MERGE)
 		r = edit_prepare(w, err);
-	if (!r)
+	if (action.type == ACTION_TRIM)
+		r = snapshot_trim_prepare(w, action.name, err);
+	if (!r && (action.type != ACTION_TRIM || *w->words))
 		r = commit_test(w, &size, err);
 	return r || action.type != ACTION_EXTEND ? r : extension_check(w, &size, err);
 }
@@ -237,6 +240,8 @@ static int action_commit(struct work *w, bool *is_synced, struct cm_errmsg *err)
 		return data_ops->commit(w, is_synced, err);
 	if (action.type == ACTION_PRUNE)
 		return 0;
+	if (action.type == ACTION_TRIM && !*w->words)
+		return snapshot_trim_commit(w, err);
 	r = commit_run(w, err);
 	commit_reread(w, seqno);
 	if (w->mir->seqno == seqno)

@@ -43,6 +43,10 @@ int cluster_check_limits(const struct mir *mir, struct cm_errmsg *err) CM_MUST_C
 int cluster_check_memory(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Can an origin be larger than its snapshots? */
 bool cluster_can_grow(void);
+/* Does the loaded module remember the discards that it holds back? */
+bool cluster_holds_trims(void);
+/* The id of the snapshot with this dm UUID, for the module and csnapd. */
+const char *cluster_store_id(const char *snapshot);
 
 /* ---- snapshot_local.c: dm-snapshot, under the exclusive lock ---- */
 

@@ -11,6 +11,7 @@
  *	merge NAME		starts the merge, or delays it if a device is open
  *	rollback NAME		starts it, or fails
  *	merged			removes the snapshot whose merge is complete
+ *	trim NAME		one step of snapshot_trim.h, before the removal
  *	prune			drops the snapshots that plain LVM has taken out of the metadata
  *
  * A set (set=) has either create or rollback for each of its LVs.
@@ -26,7 +27,7 @@
 struct snapshot_action {
 	enum snapshot_action_type {
 		ACTION_NONE, ACTION_CREATE, ACTION_REMOVE, ACTION_EXTEND, ACTION_UPDATE,
-		ACTION_RELOAD, ACTION_GROW, ACTION_MERGE, ACTION_PRUNE,
+		ACTION_RELOAD, ACTION_GROW, ACTION_MERGE, ACTION_PRUNE, ACTION_TRIM,
 	} type;
 	char name[CVW_NAME_BYTES];
 	uint32_t chunk_sect;

@@ -4,11 +4,14 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
@@ -58,6 +61,18 @@ bool stack_exists(const char *origin)
 bool stack_has(const char *origin, const char *name)
 {
 	return !access(entry_path(origin, name).text, F_OK);
+}
+
+void stack_touch(const char *origin, const char *snapshot)
+{
+	(void)utimensat(AT_FDCWD, entry_path(origin, snapshot).text, NULL, 0);
+}
+
+int64_t stack_idle_s(const char *origin, const char *snapshot)
+{
+	struct stat st;
+
+	return stat(entry_path(origin, snapshot).text, &st) ? -1 : llabs(time(NULL) - st.st_mtime);
 }
 
 bool stack_is_local(const char *origin)

@@ -29,6 +29,9 @@ int stack_begin(const char *origin, struct cm_errmsg *err) CM_MUST_CHECK;
 bool stack_exists(const char *origin);
 /* Has its directory the entry @name, such as the dm uuid of a snapshot? */
 bool stack_has(const char *origin, const char *name);
+/* Notes that a command works on that snapshot. The other tells the seconds since, or -1. */
+void stack_touch(const char *origin, const char *snapshot);
+int64_t stack_idle_s(const char *origin, const char *snapshot);
 bool stack_is_local(const char *origin);
 /* The origin is closed, so its next table may be that of a merge. Until then a merge is delayed. */
 int stack_merge_allow(const char *origin, struct cm_errmsg *err) CM_MUST_CHECK;

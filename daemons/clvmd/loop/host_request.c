@@ -55,7 +55,7 @@ static bool is_request(const char *verb)
 		"scrub-digest", "scrub-load", "scrub-record", "snapshot-invalidate", "vg-forget",
 		"pv-identity", "visible-pvs", "witness", "lv-witness", "checkpoint-seen",
 		"copy-query", "late-writes", "lv-use", "lv-open", "vg-starting", "vg-fate",
-		"scrub-suspects",
+		"scrub-suspects", "origin-trim",
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(known); i++)

@@ -13,6 +13,7 @@
  *	lv-use DM_UUID		work_command.c
  *	lv-witness LV VERSION	lv_witness.c
  *	metadata-seen VG VERSION	metadata_peers.c
+ *	origin-trim DM_UUID SNAPSHOT_DM_UUID	snapshot_trim.c
  *	pv-identity VG QUESTIONS	lun_peers.c
  *	redundancy		work_redundancy.c
  *	scrub-digest VG, scrub-record DM_UUID RECORD	replicas.c

@@ -33,7 +33,7 @@ job_fn job_domains;						/* jobs_legs.c */
 job_fn job_compare;						/* jobs_compare.c */
 job_fn job_search, job_metadata, job_witness, job_expire;	/* jobs_vg.c */
 job_fn job_settings, job_marks, job_finish, job_redundancy, job_end_move;	/* jobs_lvm.c */
-job_fn job_mirror_stores;	/* the end of job_finish(), in jobs_snapshots.c */
+job_fn job_mirror_stores, job_end_removals;	/* the end of job_finish(), in jobs_snapshots.c */
 job_fn job_autostart;						/* jobs_autostart.c */
 job_fn job_eviction;						/* jobs_eviction.c */
 job_fn job_shared_vgs;						/* jobs_lvm.c */

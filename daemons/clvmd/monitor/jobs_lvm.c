@@ -55,7 +55,7 @@ int job_finish(struct job_run *run)
 	if (r)
 		cm_err_set(&run->note, "cannot clean up %s yet: %s", w.vg, err.text);
 	transaction_notify();
-	return r ? r : job_mirror_stores(run);
+	return r ? r : job_end_removals(run) ?: job_mirror_stores(run);
 }
 
 int job_redundancy(struct job_run *run)

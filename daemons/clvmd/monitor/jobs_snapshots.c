@@ -11,6 +11,7 @@
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 #include "daemons/clvmd/kinds/snapshot_stack.h"
 #include "daemons/clvmd/kinds/snapshot_store.h"
+#include "daemons/clvmd/kinds/snapshot_trim.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "daemons/clvmd/worker/mounts.h"
@@ -49,19 +50,65 @@ static int store_mirror(const struct mir *store, struct cm_errmsg *err)
 	return r;
 }
 
-/* Those that were taken while an array was offline. Its stale marks show when it has caught up. */
-int job_mirror_stores(struct job_run *run)
+/* Sets *@model to NULL unless the VG has a tag that begins with @tag, and none with @except. */
+static int model_read(const char *vg, const char *tag, const char *except, struct vg_model **model)
 {
-	const char *vg = run->vg->name;
-	struct vg_model *model = NULL;
 	struct cm_errmsg err;
 	char *text = NULL;
 	int r = metadata_read(vg, METADATA_NO_LOCK, &text, &err);
 
-	if (!r && metadata_has_tag_prefix(text, POLICY_TAG_DUE) &&
-	    !metadata_has_tag_prefix(text, STALE_TAG_LEG))
-		model = vg_model_parse(text, vg, &err);
+	*model = NULL;
+	if (!r && metadata_has_tag_prefix(text, tag) &&
+	    !(except && metadata_has_tag_prefix(text, except)))
+		*model = vg_model_parse(text, vg, &err);
 	free(text);
+	return r;
+}
+
+static int removal_end(const struct mir *store, struct cm_errmsg *err)
+{
+	int64_t idle_s = stack_idle_s(store->top_dm_uuid, store->dm_uuid);
+	char name[2 * CVW_NAME_BYTES];
+	char *const argv[] = { (char *)"lvremove", (char *)"-y", name, NULL };
+
+	if (idle_s < TRIM_IDLE_S)	/* an inactive one is reported as invalid */
+		return idle_s < 0 ? 0 : -EAGAIN;
+	(void)snprintf(name, sizeof(name), "%s/%s", store->vg_name, store->lv_name);
+	work_say("log the removal of snapshot %s was interrupted: repeating it", name);
+	return lvm_cmd_run_at(CMLVM_PATH, argv, EXTEND_TIMEOUT_S, NULL, err);
+}
+
+/* Such a snapshot is unreadable, but csnapd still reports it as valid. */
+int job_end_removals(struct job_run *run)
+{
+	struct vg_model *model;
+	struct cm_errmsg ignored;
+	int r = model_read(run->vg->name, TRIM_TAG_REMOVING, NULL, &model);
+
+	if (!model)
+		return r;
+	for_each_lv(lv, model) {
+		struct mir *store = NULL;
+
+		if (mir_src_has_word(lv, "tags", TRIM_TAG_REMOVING) &&
+		    mir_src_has_word(lv, "tags", MIR_TAG_INVALID) &&
+		    !mir_any_from_tree(model->tree, run->vg->name, lv->key, &store, &ignored) &&
+		    store->is_store)
+			r = removal_end(store, &run->note) ?: r;
+		mir_free(store);
+	}
+	vg_model_free(model);
+	return r;
+}
+
+/* Those that were taken while an array was offline. Its stale marks show when it has caught up. */
+int job_mirror_stores(struct job_run *run)
+{
+	const char *vg = run->vg->name;
+	struct vg_model *model;
+	struct cm_errmsg err;
+	int r = model_read(vg, POLICY_TAG_DUE, STALE_TAG_LEG, &model);
+
 	if (!model)
 		return r;
 	for_each_lv(lv, model) {

@@ -11,6 +11,7 @@
 
 #include "base/hash.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
+#include "daemons/clvmd/kinds/snapshot_trim.h"
 #include "daemons/clvmd/metadata/metadata_fork.h"
 #include "daemons/clvmd/metadata/suspect_snapshots.h"
 #include "daemons/clvmd/monitor/jobs.h"
@@ -383,6 +384,7 @@ static bool has_leftovers(const char *text)
 {
 	return metadata_has_tag_prefix(text, DISCARD_TAG) ||
 	       metadata_has_tag_prefix(text, MIR_TAG_CREATING) ||
+	       metadata_has_tag_prefix(text, TRIM_TAG_REMOVING) ||
 	       metadata_has_tag_prefix(text, POLICY_TAG_DUE) || store_layers_have_orphan(text);
 }
 

@@ -22,6 +22,7 @@
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_policy.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_snapshot_trim.h"
 #include "tools/cmlvm/ops/cmlvm_spread.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/cmlvm_store_room.h"
@@ -275,6 +276,19 @@ static bool holds_origin(const struct vg_lvs *lvs, const struct vg_lv *snapshot)
 	return false;
 }
 
+static int live_remove(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct cm_errmsg err;
+	bool are_saved = snapshot_trims_save(lv, opts, &err);
+	int code = action_run("lvremove", lv, opts, &(struct change_edit){ .without = "select" });
+
+	if (code == STOCK_OK && !are_saved)
+		(void)fprintf(stderr, "  WARNING: Space that was trimmed in %s/%s may stay "
+			      "allocated: %s. Mount its file systems anew, and run fstrim.\n",
+			      lv->vg, lv->origin, err.text);
+	return code;
+}
+
 int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const struct opts *opts)
 {
 	struct lv_check check = { .lv = lv, .opts = opts, .keeps_lock = lv->is_snapshot };
@@ -306,5 +320,5 @@ int snapshot_remove(const struct vg_lv *lv, const struct vg_lvs *lvs, const stru
 	}
 	if (snapshot_merge_await(&snapshot, opts) != STOCK_OK)
 		return STOCK_FAILED;
-	return action_run("lvremove", lv, &one, &(struct change_edit){ .without = "select" });
+	return live_remove(lv, &one);
 }
