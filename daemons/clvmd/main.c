@@ -18,6 +18,7 @@
 #include "daemons/clvmd/leave.h"
 #include "daemons/clvmd/loop/host.h"
 #include "daemons/clvmd/workers.h"
+#include "lib/daemon/command_queue.h"
 #include "lib/daemon/conf.h"
 #include "lib/daemon/daemonise.h"
 #include "lib/daemon/lg.h"
@@ -173,7 +174,7 @@ static int cluster_join(struct host *h, struct cm_errmsg *err)
 static int loop_open(struct host *h, struct cm_errmsg *err)
 {
 	static const int signos[] = { SIGTERM, SIGINT, SIGCHLD, 0 };
-	int r = loop_create(&h->loop);
+	int r = loop_create_sized(CTL_CONNS_MAX + LOOP_FDS_MAX, &h->loop);
 
 	(void)signal(SIGPIPE, SIG_IGN);	/* an order to a worker that has ended */
 	if (!r)
@@ -238,6 +239,7 @@ static int daemon_run(struct options *o)
 	int pid_fd, r;
 
 	(void)umask(077);
+	command_queue_bypass();	/* recovery must not wait behind the users' commands */
 	if (o->name)
 		(void)prctl(PR_SET_NAME, o->name);
 	if (!o->is_foreground && daemonise_fork() < 0)

@@ -109,6 +109,7 @@ int host_create(const struct host_config *config, struct host **out, struct cm_e
 	(void)snprintf(host->run_dir, sizeof(host->run_dir), "%s", config->run_dir);
 	mlog_types_init(host);
 	host_legs_init(host);
+	list_init(&host->preflights);
 
 	r = services_create(host, config);
 	if (r) {
@@ -175,6 +176,7 @@ void host_destroy(struct host *host)
 	loop_timer_del(host->loop, &host->orphan_timer);
 	loop_timer_del(host->loop, &host->doubts.timer);
 	loop_timer_del(host->loop, &host->legs.timer);
+	loop_timer_del(host->loop, &host->preflight_timer);
 	free(host);
 }
 

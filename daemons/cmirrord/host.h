@@ -165,7 +165,8 @@ struct host {
 	struct orphan *orphan;		/* list */
 	uint32_t orphan_left;		/* running instances that have not come back */
 	char run_dir[128];
-	uint32_t preflight_count;
+	struct list preflights;		/* oldest first */
+	struct loop_timer preflight_timer;
 	uint64_t life;			/* no other process has this number; not 0 */
 	struct notices notices;
 };

@@ -14,7 +14,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -34,8 +33,7 @@
 #define NAME		"cmirrord"
 #define STACK_BYTES	(256u << 10)
 #define HEAP_BYTES	(8u << 20)
-#define WATCHES_MAX	(CML_LOGS_MAX * LEGS_MAX + 256)
-#define FILES_MAX	(3 * (rlim_t)WATCHES_MAX)
+#define WATCHES_MAX	(CML_LOGS_MAX * LEGS_MAX + CTL_CONNS_MAX + 256)
 
 struct options {
 	bool in_foreground, only_checks;
@@ -273,18 +271,6 @@ static void start_failed(const struct options *options, const struct early *earl
 		pidfile_unlock(places.pidfile, early->pid_fd);
 }
 
-/* Each log copy takes two descriptors, so even the usual hard limit of 4096 is too low. */
-static void file_limit_raise(void)
-{
-	struct rlimit limit;
-
-	if (!setrlimit(RLIMIT_NOFILE, &(struct rlimit){ FILES_MAX, FILES_MAX }) ||
-	    getrlimit(RLIMIT_NOFILE, &limit))
-		return;
-	limit.rlim_cur = limit.rlim_max;
-	(void)setrlimit(RLIMIT_NOFILE, &limit);
-}
-
 static int start(const struct options *options, const struct conf *conf,
 		 const struct early *early, struct cm_errmsg *err)
 {
@@ -305,7 +291,6 @@ static int start(const struct options *options, const struct conf *conf,
 	int r;
 
 	(void)signal(SIGPIPE, SIG_IGN);
-	file_limit_raise();
 	r = loop_create_sized(WATCHES_MAX, &loop);
 	if (!r)
 		r = loop_signals(loop, signos, signal_came, NULL);

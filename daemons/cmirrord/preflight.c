@@ -19,7 +19,7 @@
 #include "daemons/cmirrord/node_names.h"
 #include "lib/daemon/paths.h"
 
-#define PREFLIGHTS_MAX	8u	/* at the same time */
+#define THREADS_MAX	8u	/* further preflights wait for one */
 #define ANSWER_MS	15000u	/* of the device */
 #define NAME_BYTES	300u	/* "VG/LV" of a log */
 
@@ -33,8 +33,9 @@ struct probe {
 struct preflight {
 	struct host *host;
 	struct ctl_conn *conn;
-	struct helper *helper;
-	struct loop_timer timer;
+	struct list link;
+	struct helper *helper;		/* once its turn has come */
+	uint64_t late_ms;		/* 0 once the probes are over */
 	struct probe probe[LEGS_MAX];	/* the copies in survey.unreadable have not answered */
 	struct log_check check;
 	char name[NAME_BYTES];		/* how people know the log */
@@ -48,7 +49,8 @@ static int device_start(struct host *host, struct ctl_conn *conn, const struct c
 			const struct kabi_ctr *ctr);
 static void probe_start(struct preflight *pre);
 static void probe_done(void *ctx, int result, struct offside_failures failed);
-static void probe_late(void *ctx, uint64_t now_ms);
+static void preflights_advance(void *ctx, uint64_t now_ms);
+static void preflight_end(struct preflight *pre);
 static void device_run(void *job);
 static void device_done(void *job);
 
@@ -237,19 +239,10 @@ static int device_start(struct host *host, struct ctl_conn *conn, const struct c
 			const struct kabi_ctr *ctr)
 {
 	const char *name = ctl_req_get(req, "name");
-	struct preflight *pre;
-	int r;
+	struct preflight *pre = calloc(1, sizeof(*pre));
 
-	if (host->preflight_count == PREFLIGHTS_MAX)
-		return -EBUSY;
-	pre = calloc(1, sizeof(*pre));
 	if (!pre)
 		return -ENOMEM;
-	r = helper_create(host->helpers, "cm-preflight", &pre->helper);
-	if (r) {
-		free(pre);
-		return r;
-	}
 	pre->host = host;
 	pre->conn = conn;
 	pre->check.ctr = *ctr;
@@ -258,23 +251,28 @@ static int device_start(struct host *host, struct ctl_conn *conn, const struct c
 	(void)snprintf(pre->check.uuid, sizeof(pre->check.uuid), "%s", ctl_req_get(req, "uuid"));
 	pre->check.survey = survey_begin(host, pre->check.uuid);
 	(void)snprintf(pre->name, sizeof(pre->name), "%s", name && *name ? name : ctr->dev);
-	host->preflight_count++;
+	list_add_tail(&host->preflights, &pre->link);
 	probe_start(pre);
+	preflights_advance(host, loop_now_ms(host->loop));
 	return 0;
 }
 
 static void thread_start(struct preflight *pre)
 {
-	loop_timer_set(pre->host->loop, &pre->timer, LOOP_NEVER);
-	if (helper_start(pre->helper, device_run, device_done, pre))
+	pre->result = helper_create(pre->host->helpers, "cm-preflight", &pre->helper);
+	if (pre->result) {
+		cm_err_set(&pre->check.err, "log %s cannot be examined: %s", pre->name,
+			   cm_strerror(pre->result));
+		preflight_end(pre);
+	} else if (helper_start(pre->helper, device_run, device_done, pre)) {
 		CM_UNREACHABLE();
+	}
 }
 
 /* Without that process, or with a file (in tests), the thread has to do. */
 static void probe_start(struct preflight *pre)
 {
-	pre->timer = (struct loop_timer){.fn = probe_late, .ctx = pre};
-	loop_timer_set(pre->host->loop, &pre->timer, loop_now_ms(pre->host->loop) + ANSWER_MS);
+	pre->late_ms = loop_now_ms(pre->host->loop) + ANSWER_MS;
 	for_each_leg(nr, log_copies_of(&pre->check.ctr)) {
 		struct offside_job job = {.op = OFFSIDE_READ, .dev_count = 1};
 		struct probe *probe = &pre->probe[nr];
@@ -289,8 +287,6 @@ static void probe_start(struct preflight *pre)
 		if (probe->job)
 			pre->check.survey.unreadable |= leg_bit(nr);
 	}
-	if (!pre->check.survey.unreadable)
-		thread_start(pre);
 }
 
 /* An error is told by the thread, in its words. */
@@ -302,25 +298,50 @@ static void probe_done(void *ctx, int result, struct offside_failures failed)
 	(void)result;
 	(void)failed;
 	pre->check.survey.unreadable &= ~leg_bit((uint32_t)(probe - pre->probe));
-	if (!pre->check.survey.unreadable)
-		thread_start(pre);
+	preflights_advance(pre->host, loop_now_ms(pre->host->loop));
 }
 
-static void probe_late(void *ctx, uint64_t now_ms)
+/* Returns false, with the error, if no copy has answered. */
+static bool probes_end(struct preflight *pre)
 {
-	struct preflight *pre = ctx;
-
-	(void)now_ms;
+	pre->late_ms = 0;
 	for_each_leg(nr, pre->check.survey.unreadable)
 		offside_forget(pre->host->off, pre->probe[nr].job);
-	if (pre->check.survey.unreadable != log_copies_of(&pre->check.ctr)) {
-		thread_start(pre);
-		return;
-	}
+	if (pre->check.survey.unreadable != log_copies_of(&pre->check.ctr))
+		return true;
 	pre->result = -ETIMEDOUT;
 	cm_err_set(&pre->check.err, "log %s does not answer for %u s: a path to it hangs",
 		   pre->name, ANSWER_MS / 1000);
-	device_done(pre);
+	return false;
+}
+
+/* All probe at once, so a device that hangs delays no other. The threads go to the oldest. */
+static void preflights_advance(void *ctx, uint64_t now_ms)
+{
+	uint64_t next_ms = LOOP_NEVER;
+	struct list *link, *ahead;
+	struct host *host = ctx;
+	uint32_t threads = 0;
+
+	list_for_each(link, &host->preflights)
+		threads += list_entry(link, struct preflight, link)->helper != NULL;
+	list_for_each_safe(link, ahead, &host->preflights) {
+		struct preflight *pre = list_entry(link, struct preflight, link);
+
+		if (pre->helper)
+			continue;
+		if (pre->check.survey.unreadable && now_ms < pre->late_ms) {
+			next_ms = pre->late_ms < next_ms ? pre->late_ms : next_ms;
+		} else if ((pre->late_ms && !probes_end(pre)) || ctl_is_closed(pre->conn)) {
+			preflight_end(pre);
+		} else if (threads < THREADS_MAX) {
+			threads++;
+			thread_start(pre);
+		}
+	}
+	host->preflight_timer.fn = preflights_advance;
+	host->preflight_timer.ctx = host;
+	loop_timer_set(host->loop, &host->preflight_timer, next_ms);
 }
 
 static void device_run(void *job)
@@ -332,14 +353,20 @@ static void device_run(void *job)
 		cm_err_wrap(&pre->check.err, "log %s", pre->name);
 }
 
-static void device_done(void *job)
+static void preflight_end(struct preflight *pre)
 {
-	struct preflight *pre = job;
-
-	pre->host->preflight_count--;
-	loop_timer_del(pre->host->loop, &pre->timer);
-	helper_destroy(pre->helper);
+	list_del(&pre->link);
 	reply(pre->host, pre->conn, pre->result, &pre->check.err, &pre->check.survey,
 	      pre->check.slot);
 	free(pre);
+}
+
+static void device_done(void *job)
+{
+	struct preflight *pre = job;
+	struct host *host = pre->host;
+
+	helper_destroy(pre->helper);
+	preflight_end(pre);
+	preflights_advance(host, loop_now_ms(host->loop));
 }

@@ -7,7 +7,6 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 
 #include "daemons/csnapd/control.h"
@@ -85,7 +84,6 @@ static int process_setup(struct daemon *daemon, struct cm_errmsg *err)
 		CAP_MKNOD, CAP_DAC_OVERRIDE,	/* lib/store/bdev.h */
 		CAP_SYS_ADMIN, CAP_IPC_LOCK, CAP_SYS_RESOURCE, -1,
 	};
-	struct rlimit files;
 	int r = privs_keep(capabilities, err);
 
 	if (!r)
@@ -97,10 +95,6 @@ static int process_setup(struct daemon *daemon, struct cm_errmsg *err)
 		r = -errno;
 		cm_err_set(err, CSNAPD_RECORD_DIR ": %s", cm_strerror(r));
 		return r;
-	}
-	if (!getrlimit(RLIMIT_NOFILE, &files)) {
-		files.rlim_cur = files.rlim_max;
-		(void)setrlimit(RLIMIT_NOFILE, &files);
 	}
 	(void)signal(SIGPIPE, SIG_IGN);
 	/* memlock_all() comes with the first store, which is too late for the threads. */

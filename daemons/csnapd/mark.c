@@ -11,7 +11,7 @@
 
 #include "lib/daemon/unix_addr.h"
 
-#define OPEN_REQUESTS_MAX	(CTL_CONNS_MAX / 4)	/* leave room for clvmd's other clients */
+#define OPEN_REQUESTS_MAX	8u	/* each takes a worker of clvmd */
 #define BUSY_RETRY_MS		50u
 #define RETRY_MS		500u
 #define TIMEOUT_MS		120000u

@@ -7,6 +7,9 @@
  * `key=value` lines, objects separated by an empty line, the first key of an object naming its
  * kind; the server closes at the end. Only root may ask (socket mode, and the peer's uid is
  * checked).
+ *
+ * A server never turns a client away. When it has CTL_CONNS_MAX connections, or they take half of
+ * its descriptors, further clients wait in the socket's backlog.
  */
 #ifndef CM_DAEMON_CTL_H
 #define CM_DAEMON_CTL_H
@@ -21,7 +24,7 @@
 
 #define CTL_REQ_MAX	8192u
 #define CTL_ARGS_MAX	32u
-#define CTL_CONNS_MAX	32u
+#define CTL_CONNS_MAX	2048u	/* open at a time: more than one for each mirror */
 #define CTL_REPLY_MAX (64u << 20) /* bytes of one reply; more ends the connection without it */
 
 /* ---- request ---- */

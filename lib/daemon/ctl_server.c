@@ -3,8 +3,8 @@
  * ctl_server.c - control socket, daemon's side.
  *
  * A connection reads one line, hands it to the handler, collects the reply in memory and sends it
- * when it is complete: a slow reader costs memory, never the loop's time. Reply buffers are the one
- * allocation at run time; none lies on the path of a kernel request.
+ * when it is complete: a slow reader costs memory, never the loop's time. Connections and reply
+ * buffers are allocated at run time; none lies on the path of a kernel request.
  */
 #include "lib/daemon/ctl.h"
 
@@ -14,14 +14,19 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/list.h"
 #include "lib/daemon/unix_addr.h"
 
+#define IDLE_MS		1000u	/* then a client that neither asks nor reads makes room */
+#define PAUSE_MS	20u	/* between two attempts to accept, while there is no room */
+
 enum conn_state {
-	CONN_FREE,
 	CONN_READING,		/* the request is on its way */
 	CONN_ANSWERING,		/* with the handler, until ctl_end() */
 	CONN_SENDING,
@@ -31,7 +36,8 @@ struct ctl_conn {
 	struct ctl_server *server;
 	enum conn_state state;
 	int fd;			/* -1 while ANSWERING: the client has gone */
-	uint64_t serial; /* of its last sign of life: who keeps us waiting makes room for others */
+	struct list link;
+	uint64_t active_ms;	/* its last sign of life */
 	bool has_status;
 	size_t in_len;
 	char in[CTL_REQ_MAX + 1];
@@ -46,13 +52,14 @@ struct ctl_server {
 	char path[sizeof(((struct sockaddr_un *)NULL)->sun_path)];
 	ctl_handler_fn *fn;
 	void *ctx;
-	uint64_t serial;
-	struct ctl_conn conn[CTL_CONNS_MAX];
+	struct list conns;
+	unsigned int conn_count, conn_max;
+	struct loop_timer pause;
 };
 
 static int listen_on(struct ctl_server *server, const char *path);
 static void client_accept(void *ctx, int fd, uint32_t events);
-static struct ctl_conn *conn_get(struct ctl_server *server);
+static void pause_end(void *ctx, uint64_t now_ms);
 static void conn_ready(void *ctx, int fd, uint32_t events);
 static void conn_read(struct ctl_conn *conn);
 static void conn_send(struct ctl_conn *conn);
@@ -66,8 +73,8 @@ static void out_line(struct ctl_conn *conn, const char *head, const char *fmt, v
 int ctl_server_create(struct loop *loop, const char *path, ctl_handler_fn *fn, void *ctx,
 		      struct ctl_server **out, struct cm_errmsg *err)
 {
+	struct rlimit files = { .rlim_cur = RLIM_INFINITY };
 	struct ctl_server *server;
-	unsigned int i;
 	int r;
 
 	server = calloc(1, sizeof(*server));
@@ -78,10 +85,10 @@ int ctl_server_create(struct loop *loop, const char *path, ctl_handler_fn *fn, v
 	server->loop = loop;
 	server->fn = fn;
 	server->ctx = ctx;
-	for (i = 0; i < CTL_CONNS_MAX; i++) {
-		server->conn[i].server = server;
-		server->conn[i].fd = -1;
-	}
+	server->pause = (struct loop_timer){ .fn = pause_end, .ctx = server };
+	list_init(&server->conns);
+	(void)getrlimit(RLIMIT_NOFILE, &files);
+	server->conn_max = (unsigned int)MIN(files.rlim_cur / 2, CTL_CONNS_MAX);
 	r = listen_on(server, path);
 	if (r)
 		goto out_free;
@@ -121,7 +128,7 @@ static int listen_on(struct ctl_server *server, const char *path)
 	if (bind(server->fd, (const struct sockaddr *)&addr, sizeof(addr)))
 		r = -errno;
 	(void)umask(mask);
-	if (!r && listen(server->fd, (int)CTL_CONNS_MAX))
+	if (!r && listen(server->fd, SOMAXCONN))
 		r = -errno;
 	if (!r)
 		return 0;
@@ -132,73 +139,82 @@ out_close:
 
 void ctl_server_destroy(struct ctl_server *server)
 {
-	unsigned int i;
+	struct list *link, *ahead;
 
-	for (i = 0; i < CTL_CONNS_MAX; i++)
-		if (server->conn[i].state != CONN_FREE)
-			conn_free(&server->conn[i]);
+	list_for_each_safe(link, ahead, &server->conns)
+		conn_free(list_entry(link, struct ctl_conn, link));
+	loop_timer_del(server->loop, &server->pause);
 	loop_fd_del(server->loop, server->fd);
 	close(server->fd);
 	(void)unlink(server->path);	/* nothing to do about it */
 	free(server);
 }
 
+/* Drops the client that has kept us waiting longest for its request, or with its answer. */
+static bool room_make(struct ctl_server *server)
+{
+	struct ctl_conn *oldest = NULL;
+	struct list *link;
+
+	list_for_each(link, &server->conns) {
+		struct ctl_conn *conn = list_entry(link, struct ctl_conn, link);
+
+		if (conn->state != CONN_ANSWERING &&
+		    (!oldest || conn->active_ms < oldest->active_ms))
+			oldest = conn;
+	}
+	if (!oldest || oldest->active_ms + IDLE_MS > loop_now_ms(server->loop))
+		return false;
+	conn_free(oldest);
+	return true;
+}
+
+static void pause_begin(struct ctl_server *server)
+{
+	(void)!loop_fd_mod(server->loop, server->fd, 0);
+	loop_timer_set(server->loop, &server->pause, loop_now_ms(server->loop) + PAUSE_MS);
+}
+
+static void pause_end(void *ctx, uint64_t now_ms)
+{
+	struct ctl_server *server = ctx;
+
+	(void)now_ms;
+	if (loop_fd_mod(server->loop, server->fd, EPOLLIN))
+		pause_begin(server);
+}
+
+static bool peer_is_allowed(int fd)
+{
+	struct ucred peer;
+	socklen_t len = sizeof(peer);
+
+	return !getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len) &&
+	       (peer.uid == 0 || peer.uid == geteuid());
+}
+
 static void client_accept(void *ctx, int fd, uint32_t events)
 {
 	struct ctl_server *server = ctx;
-	struct ucred peer;
-	socklen_t len = sizeof(peer);
-	struct ctl_conn *conn;
-	int client;
+	bool has_room = server->conn_count < server->conn_max || room_make(server);
+	struct ctl_conn *conn = has_room ? calloc(1, sizeof(*conn)) : NULL;
+	int client = conn ? accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK) : -1;
 
 	(void)events;
-	client = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
-	if (client < 0)
-		return;
-	if (getsockopt(client, SOL_SOCKET, SO_PEERCRED, &peer, &len) ||
-	    (peer.uid != 0 && peer.uid != geteuid())) {
-		close(client);
+	if (client < 0) {
+		free(conn);
+		pause_begin(server);
 		return;
 	}
-	conn = conn_get(server);
-	if (!conn || loop_fd_add(server->loop, client, EPOLLIN, conn_ready, conn)) {
-		close(client);
-		return;
-	}
+	conn->server = server;
 	conn->state = CONN_READING;
 	conn->fd = client;
-	conn->serial = server->serial++;
-	conn->in_len = 0;
-	conn->has_status = false;
-	conn->out_len = conn->out_sent = 0;
-	conn->is_too_long = false;
-}
-
-/* That of the client that has kept us waiting longest in @state; NULL: there is none. */
-static struct ctl_conn *conn_oldest(struct ctl_server *server, enum conn_state state)
-{
-	struct ctl_conn *conn, *oldest = NULL;
-
-	for (conn = server->conn; conn < server->conn + CTL_CONNS_MAX; conn++)
-		if (conn->state == state && (!oldest || conn->serial < oldest->serial))
-			oldest = conn;
-	return oldest;
-}
-
-/* A free one; else that of a client that does not say what it wants, or does not read its answer;
- * else NULL. */
-static struct ctl_conn *conn_get(struct ctl_server *server)
-{
-	struct ctl_conn *conn = conn_oldest(server, CONN_FREE);
-
-	if (conn)
-		return conn;
-	conn = conn_oldest(server, CONN_READING);
-	if (!conn)
-		conn = conn_oldest(server, CONN_SENDING);
-	if (conn)
+	conn->active_ms = loop_now_ms(server->loop);
+	list_add_tail(&server->conns, &conn->link);
+	server->conn_count++;
+	if (!peer_is_allowed(client) ||
+	    loop_fd_add(server->loop, client, EPOLLIN, conn_ready, conn))
 		conn_free(conn);
-	return conn;
 }
 
 static void conn_ready(void *ctx, int fd, uint32_t events)
@@ -217,8 +233,6 @@ static void conn_ready(void *ctx, int fd, uint32_t events)
 	case CONN_SENDING:
 		conn_send(conn);
 		break;
-	case CONN_FREE:
-		CM_UNREACHABLE();
 	}
 }
 
@@ -316,6 +330,7 @@ void ctl_end(struct ctl_conn *conn)
 		return;
 	}
 	conn->state = CONN_SENDING;
+	conn->active_ms = loop_now_ms(conn->server->loop);
 	conn_send(conn);
 }
 
@@ -334,7 +349,7 @@ static void conn_send(struct ctl_conn *conn)
 		if (done < 0)
 			break;
 		conn->out_sent += (size_t)done;
-		conn->serial = conn->server->serial++;
+		conn->active_ms = loop_now_ms(conn->server->loop);
 	}
 	conn_free(conn);
 }
@@ -350,10 +365,10 @@ static void conn_free(struct ctl_conn *conn)
 {
 	if (conn->fd >= 0)
 		conn_hangup(conn);
+	list_del(&conn->link);
+	conn->server->conn_count--;
 	free(conn->out);
-	conn->out = NULL;
-	conn->out_size = conn->out_len = 0;
-	conn->state = CONN_FREE;
+	free(conn);
 }
 
 static void out_line(struct ctl_conn *conn, const char *head, const char *fmt, va_list args)

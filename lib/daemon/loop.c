@@ -16,6 +16,8 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
@@ -73,6 +75,18 @@ static int fds_open(struct loop *loop)
 	return 0;
 }
 
+/* A watched descriptor stands for up to three, as that of a log copy or a worker does. */
+static void file_limit_raise(rlim_t files)
+{
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) || limit.rlim_cur >= files ||
+	    !setrlimit(RLIMIT_NOFILE, &(struct rlimit){ files, MAX(files, limit.rlim_max) }))
+		return;
+	limit.rlim_cur = limit.rlim_max;
+	(void)setrlimit(RLIMIT_NOFILE, &limit);
+}
+
 int loop_create(struct loop **out)
 {
 	return loop_create_sized(LOOP_FDS_MAX, out);
@@ -86,6 +100,7 @@ int loop_create_sized(uint32_t fds_max, struct loop **out)
 	loop = calloc(1, sizeof(*loop) + fds_max * sizeof(loop->watch[0]));
 	if (!loop)
 		return -ENOMEM;
+	file_limit_raise(3 * (rlim_t)fds_max);
 	loop->signal_fd = loop->hold_fd = -1;
 	r = fds_open(loop);
 	if (r) {

@@ -36,7 +36,7 @@ struct loop_timer {
 	bool is_known;
 };
 
-/* Returns 0 or negative errno. */
+/* Raises the limit of open files to fit, as far as it may. Returns 0 or negative errno. */
 int loop_create(struct loop **out) CM_MUST_CHECK;
 /* The same, with @fds_max in place of LOOP_FDS_MAX. */
 int loop_create_sized(uint32_t fds_max, struct loop **out) CM_MUST_CHECK;

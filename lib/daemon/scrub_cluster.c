@@ -47,7 +47,7 @@ static void reply_line(void *ctx, const char *key, const char *value)
 	}
 }
 
-/* One at a time: clvmd has room for few requests, and LVM commands need the others. */
+/* One at a time: clvmd 0.4.0 serves only four of these at once, for all nodes together. */
 static int request_send(const char *text, struct replies *replies, struct cm_errmsg *err)
 {
 	int r, lock = scrub_lock(SCRUB_NAME_DIR);

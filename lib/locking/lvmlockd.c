@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/dlm_recovery.h"
 
 /* Numbers of daemons/lvmlockd/lvmlockd-client.h. */
 #define LOCKD_ENOLS		210
@@ -64,14 +66,11 @@ static int protocol_error(struct cm_errmsg *err, int r)
 	return r;
 }
 
-static int exchange(int fd, const char *request, size_t len_bytes, struct lvmlockd_reply *reply,
-		    struct cm_errmsg *err)
+static int reply_read(int fd, struct lvmlockd_reply *reply, struct cm_errmsg *err)
 {
 	char buf[LVMLOCKD_MSG_MAX];
 	size_t got = 0, end_len = strlen(LVMLOCKD_END);
 
-	if (send(fd, request, len_bytes, MSG_NOSIGNAL) != (ssize_t)len_bytes)
-		return protocol_error(err, errno ? -errno : -EPROTO);
 	for (;;) {
 		ssize_t n = recv(fd, buf + got, sizeof(buf) - 1 - got, 0);
 
@@ -84,7 +83,7 @@ static int exchange(int fd, const char *request, size_t len_bytes, struct lvmloc
 			return protocol_error(err, -EPROTO);
 	}
 	buf[got - end_len] = '\0';
-	return lvmlockd_reply_parse(buf, reply) ? protocol_error(err, -EPROTO) : 0;
+	return lvmlockd_reply_parse(buf, reply) || !reply->is_ok ? protocol_error(err, -EPROTO) : 0;
 }
 
 void lvmlockd_lv_note(const char *vg_name, const char *lv_uuid)
@@ -96,12 +95,11 @@ void lvmlockd_lv_note(const char *vg_name, const char *lv_uuid)
 		(void)mknod(path, S_IFREG | 0600, 0);
 }
 
-/* One question on an open connection. */
-static int ask_on(int fd, const char *request, const char *mode, const char *opts,
-		  const struct lvmlockd_lv *lv, struct lvmlockd_reply *reply, struct cm_errmsg *err)
+static int request_send(int fd, const char *request, const char *mode, const char *opts,
+			const struct lvmlockd_lv *lv, struct cm_errmsg *err)
 {
 	char msg[LVMLOCKD_MSG_MAX];
-	int len = lvmlockd_request_build(request, mode, opts, lv, (int)getpid(), msg), r;
+	int len = lvmlockd_request_build(request, mode, opts, lv, (int)getpid(), msg);
 
 	if (len < 0) {
 		cm_err_set(err, "names of %s/%s cannot be sent to lvmlockd", lv->vg_name,
@@ -110,8 +108,16 @@ static int ask_on(int fd, const char *request, const char *mode, const char *opt
 	}
 	if (lv && lv->lv_uuid)
 		lvmlockd_lv_note(lv->vg_name, lv->lv_uuid);
-	r = exchange(fd, msg, (size_t)len, reply, err);
-	return r || reply->is_ok ? r : protocol_error(err, -EPROTO);
+	if (send(fd, msg, (size_t)len, MSG_NOSIGNAL) != len)
+		return protocol_error(err, errno ? -errno : -EPROTO);
+	return 0;
+}
+
+/* One question on an open connection. */
+static int ask_on(int fd, const char *request, const char *mode, const char *opts,
+		  const struct lvmlockd_lv *lv, struct lvmlockd_reply *reply, struct cm_errmsg *err)
+{
+	return request_send(fd, request, mode, opts, lv, err) ?: reply_read(fd, reply, err);
 }
 
 /* A connection that has said hello, or negative errno with @err. */
@@ -277,6 +283,20 @@ void lvmlockd_lv_release(const struct lvmlockd_lv *lv, int fd)
 	(void)close(fd);
 }
 
+/*
+ * lvmlockd is silent while earlier commands of this node have their turns. That time counts against
+ * @until_ms, and not against the limit for a reply, unless the lockspace stands still.
+ */
+static void vg_turn_await(int fd, const char *vg_name, uint64_t until_ms)
+{
+	char dir[PATH_MAX];
+
+	(void)snprintf(dir, sizeof(dir), "/sys/kernel/dlm/lvm_%s", vg_name);
+	while (cm_clock_ms() + LVMLOCKD_TIMEOUT_S * 1000ull < until_ms && !dlm_is_recovering(dir) &&
+	       !poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, VG_RETRY_MS))
+		;
+}
+
 int lvmlockd_vg_hold(const char *vg_name, const char *vg_lock_args, enum lvmlockd_mode mode,
 		     unsigned int wait_s, int *fd, struct cm_errmsg *err)
 {
@@ -289,7 +309,11 @@ int lvmlockd_vg_hold(const char *vg_name, const char *vg_lock_args, enum lvmlock
 	if (conn < 0)
 		return conn;
 	for (;;) {	/* lvmlockd tries for some seconds itself */
-		r = ask_on(conn, "lock_vg", mode_word[mode], NULL, &lv, &reply, err);
+		r = request_send(conn, "lock_vg", mode_word[mode], NULL, &lv, err);
+		if (r)
+			break;
+		vg_turn_await(conn, vg_name, until_ms);
+		r = reply_read(conn, &reply, err);
 		if (r || reply.op_result != -EAGAIN || cm_clock_ms() >= until_ms)
 			break;
 		(void)nanosleep(&step, NULL);

@@ -153,7 +153,7 @@ static void failure_and_return(void)
 	watch.fd = legs_ctl_watch_send(sock[0], &cursor, WAIT_MS, &err);
 	OK(!legs_ctl_watch_receive(sock[0], watch.fd, &cursor, change_count, &count, &err) &&
 	   count == 1, "a new watcher gets the log");
-	for (uint32_t i = 0; i < 2 * CTL_CONNS_MAX; i++, fk_pause_ms(2))
+	for (uint32_t i = 0; i < CTL_CONNS_MAX + 64; i++, fk_pause_ms(1))
 		close(legs_ctl_watch_send(sock[0], &cursor, 10 * WAIT_MS, &err));
 	watch.fd = legs_ctl_watch_send(sock[0], &cursor, 10 * WAIT_MS, &err);
 	IS_INT(poll(&watch, 1, 200), 0, "then it waits, even after many others have hung up");

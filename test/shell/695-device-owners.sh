@@ -26,7 +26,8 @@ wait_sync vg/db
 on_all 'echo KERNEL==\"dm-*\", OWNER=\"daemon\", GROUP=\"daemon\", MODE=\"0400\" \
 	> /etc/udev/rules.d/99-owner.rules'
 udev_apply
-on_all 'stat -Lc %U /dev/mapper/{a,vg-db,vg-db_mimage_0,vg-db_mlog_mimage_0} | uniq' | has -x daemon
+on_all 'stat -Lc %U /dev/mapper/{a,vg-db,vg-db_mimage_0,vg-db_mlog_mimage_0}' |
+	grep -c daemon | has -x 8
 
 echo "A change, a new mirror and a snapshot"
 on 1 lvextend -qq -L+4M vg/db
@@ -54,8 +55,8 @@ on 1 'lvchange -an vg/new vg/db && lvchange -ay vg/new'
 cmirrord_restart setpriv --bounding-set -dac_override
 on 2 'chown daemon /dev/mapper/vg-new_mlog_mimage_1'
 said=$(fails on 1 'lvextend -L+4M vg/new 2>&1')
-has 'n2: cmirrord cannot open the log of vg/new.*Permission denied' <<< "$said"
-on_all 'dmsetup info -c --noheadings -o suspended vg-new' | has -x Active
+has 'n2: cmirrord cannot open the log of vg-new.*Permission denied' <<< "$said"
+on_all 'dmsetup info -c --noheadings -o suspended vg-new | grep -x Active'
 on 1 lvs --noheadings -o lv_size vg/new | has 4.00m
 cmirrord_restart
 on 1 lvextend -qq -L+4M vg/new

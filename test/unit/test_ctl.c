@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -13,6 +14,9 @@
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
 #include "test/lib/tap.h"
+
+#define CONNS	40u	/* of the server, by its limit of descriptors */
+#define CROWD	(5 * CONNS)
 
 static void test_parse(void)
 {
@@ -83,6 +87,9 @@ struct fixture {
 	size_t len;
 };
 
+static struct ctl_conn *crowd[CROWD];
+static unsigned int crowd_count;
+
 static void handler(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	struct fixture *fx = ctx;
@@ -91,6 +98,10 @@ static void handler(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 	snprintf(fx->last_verb, sizeof(fx->last_verb), "%s", req->verb);
 	if (!strcmp(req->verb, "hold")) {
 		fx->held = conn;
+		return;
+	}
+	if (!strcmp(req->verb, "crowd")) {
+		crowd[crowd_count++] = conn;
 		return;
 	}
 	if (!strcmp(req->verb, "fail")) {
@@ -190,7 +201,7 @@ static void test_calls(struct fixture *fx)
 static void test_bad_clients(struct fixture *fx, const char *say, const char *what)
 {
 	struct sockaddr_un addr = {.sun_family = AF_UNIX};
-	int fds[CTL_CONNS_MAX + 3];
+	int fds[CONNS + 3];
 	unsigned int i;
 
 	snprintf(addr.sun_path, sizeof(addr.sun_path), "%s", fx->path);
@@ -235,15 +246,52 @@ static void test_gone_client(struct fixture *fx)
 	IS_INT(fx->result, 0, "the next one is served");
 }
 
+/* The server answers only when it has accepted all that it can. */
+static void test_crowd(struct fixture *fx)
+{
+	unsigned int answered = 0, served = 0, most = 0;
+	int fds[CROWD];
+
+	for (unsigned int i = 0; i < CROWD; i++)
+		fds[i] = ctl_client_send(fx->path, "crowd", 1, &fx->err);
+	for (unsigned int wave = 0; wave < 2 * CROWD / CONNS; wave++) {
+		for (unsigned int round = 0; round < 2 * CONNS; round++)
+			loop_once(fx->loop, 1);
+		most = crowd_count - answered > most ? crowd_count - answered : most;
+		for (; answered < crowd_count; answered++) {
+			ctl_ok(crowd[answered]);
+			ctl_end(crowd[answered]);
+		}
+	}
+	for (unsigned int i = 0; i < CROWD; i++)
+		served += fds[i] >= 0 &&
+			  !ctl_client_receive(fx->path, fds[i], NULL, NULL, &fx->err);
+	IS_INT(served, CROWD, "more clients than connections are all served");
+	IS_INT(most, CONNS, "with half of the descriptors");
+}
+
+static int server_create(struct fixture *fx)
+{
+	struct rlimit files;
+	int r = loop_create(&fx->loop) ?: getrlimit(RLIMIT_NOFILE, &files);
+
+	if (r || setrlimit(RLIMIT_NOFILE, &(struct rlimit){ 2 * (rlim_t)CONNS, files.rlim_max }))
+		return -1;
+	r = ctl_server_create(fx->loop, fx->path, handler, fx, &fx->server, &fx->err);
+	return r ?: setrlimit(RLIMIT_NOFILE, &files);
+}
+
 /* The server's loop does not run, so its backlog fills up too. */
 static void test_deadline(struct fixture *fx)
 {
 	unsigned int late = 0;
 
-	for (unsigned int i = 0; i < 2 * CTL_CONNS_MAX; i++)
+	for (unsigned int i = 0; i < SOMAXCONN - CONNS; i++)
+		late += !ctl_client_call_by(fx->path, "ask", 0, NULL, NULL, &fx->err);
+	for (unsigned int i = 0; i < 2 * CONNS; i++)
 		late += ctl_client_call_by(fx->path, "ask", cm_clock_ms() + 2, NULL, NULL,
 					   &fx->err) == -ETIMEDOUT;
-	IS_INT(late, 2 * CTL_CONNS_MAX, "calls to a hung daemon end by their deadlines");
+	IS_INT(late, 2 * CONNS, "calls to a hung daemon end by their deadlines");
 }
 
 int main(void)
@@ -255,8 +303,7 @@ int main(void)
 	test_parse();
 	test_add();
 	snprintf(fx.path, sizeof(fx.path), "/tmp/test_ctl.%d.sock", (int)getpid());
-	if (!OK(!loop_create(&fx.loop) &&
-		!ctl_server_create(fx.loop, fx.path, handler, &fx, &fx.server, &fx.err), "server"))
+	if (!OK(!server_create(&fx), "server"))
 		return tap_done();
 	OK(!stat(fx.path, &st) && (st.st_mode & 0777) == 0600, "the socket is for its owner only");
 	test_calls(&fx);
@@ -264,6 +311,7 @@ int main(void)
 	test_bad_clients(&fx, "as", "do not end their request");
 	test_bad_clients(&fx, "big\n", "do not read");
 	test_gone_client(&fx);
+	test_crowd(&fx);
 	test_deadline(&fx);
 	ctl_server_destroy(fx.server);
 	IS_INT(ctl_client_call(fx.path, "ask", 5, NULL, NULL, &fx.err), -ECONNREFUSED,

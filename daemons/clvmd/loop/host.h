@@ -38,6 +38,7 @@
 
 #include "base/capacity.h"
 #include "base/err.h"
+#include "base/pool.h"
 #include "daemons/clvmd/common/cvw.h"
 #include "daemons/clvmd/common/device_limits.h"
 #include "daemons/clvmd/common/record.h"
@@ -51,10 +52,6 @@
 #include "lib/daemon/loop.h"
 #include "lib/daemon/lv_change.h"
 
-#define HOST_OPS_MAX		32u	/* led at a time */
-#define HOST_PARTS_MAX		64u	/* worked on at a time */
-#define HOST_ALONE_MAX		8u	/* taken down without quorum at a time */
-#define HOST_SWEEPS_MAX		32u	/* wanted at a time */
 #define HOST_MIRRORS_MAX	(2 * CM_MIRRORS_MAX)	/* in the cluster, with linear origins */
 #define HOST_NODES_MAX		32u	/* of one mirror, of one operation */
 #define HOST_TIMEOUT_S 90u /* of one stage of an operation, when the caller names none */
@@ -116,6 +113,7 @@ struct op_hooks {
 struct op {
 	enum op_state state;
 	uint64_t id;
+	uint64_t serial;		/* the order of arrival */
 	uint8_t verb, flags;
 	uint32_t timeout_s, target;	/* node id, 0 = all */
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
@@ -244,15 +242,15 @@ struct host {
 	struct peer peer[HOST_NODES_MAX];	/* by node id */
 	char refused[320];	/* why this node can do nothing together with the others; "" */
 	char no_change[320];	/* why no mirror can be changed while it is active; "" */
-	struct op op[HOST_OPS_MAX];
-	struct part part[HOST_PARTS_MAX];
-	struct alone alone[HOST_ALONE_MAX];
+	/* No limits here: each node queues its commands before they ask (command_queue.h). */
+	struct pool ops, parts, alones, sweeps;
+	uint64_t op_serial;
 	struct mirror mirror[HOST_MIRRORS_MAX];
 	struct repair repair;
 	struct requests requests;
 	struct commands commands;
 	struct survey survey;
-	struct sweep sweep[HOST_SWEEPS_MAX], *sweeping;
+	struct sweep *sweeping;
 	struct child monitor, scan, sweeper, rewriter;
 	char rewritten[CVW_DM_UUID_BYTES];
 	uint32_t monitor_silent_ticks;
@@ -298,11 +296,13 @@ void host_view_arg_add(char *arg, size_t size, uint32_t nodeid);
 /* A worker of one stage for @m; the callbacks get @h. Returns as child_start(). */
 int host_worker_start(struct host *h, struct child *child, const char *verb, const struct mirror *m,
 		      void (*on_line)(void *ctx, char *line), void (*on_end)(void *ctx));
+/* The operations that no client has asked for. */
+uint32_t op_count_own(const struct host *h);
 bool op_is_on(const struct host *h, const char *dm_uuid);
 /* Is that operation ours, and shall a failure not be told? */
 bool op_is_quiet(const struct host *h, uint64_t id);
 /* The operation, if this node leads it; otherwise NULL. */
-const struct op *op_find(const struct host *h, uint64_t id);
+struct op *op_find(const struct host *h, uint64_t id);
 bool part_is_on(const struct host *h, const char *dm_uuid);
 
 /* ---- host_active.c ---- */
@@ -335,8 +335,8 @@ struct op_ask {
 	bool is_autostart;		/* an activation, unless autostart.h excludes the LV */
 	struct change *change;		/* CHANGE: allocated; taken over when it is started */
 };
-/* Start; the answer goes to the connection. 0, -EBUSY (too many), or negative errno with @err,
- * connection untouched. */
+/* Start; the answer goes to the connection. 0, or negative errno with @err, connection
+ * untouched. */
 int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err) CM_MUST_CHECK;
 void op_owned(struct host *h, const char *name, int result);
 void op_message(struct host *h, uint32_t from, const struct cvw_msg *msg);
@@ -431,7 +431,7 @@ void monitor_tell(struct host *h, const char *word, int number, const char *dm_u
 /* ---- host_alone.c ---- */
 /* Is it a deactivation here alone, and nobody to ask? */
 bool alone_is_for(const struct host *h, const struct op_ask *ask);
-/* Take it down; the answer goes to the connection, within the time-out. 0, or -EBUSY or another
+/* Take it down; the answer goes to the connection, within the time-out. 0, or a
  * negative errno with @err, connection untouched. */
 int alone_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err) CM_MUST_CHECK;
 void alone_tick(struct host *h, uint64_t now_ms);

@@ -49,12 +49,9 @@ static void finish(struct alone *alone, int code, const char *text)
 	alone->conn = NULL;
 }
 
-static struct alone *alone_free(struct host *h)
+static bool alone_is_free(const void *alone)
 {
-	for (uint32_t i = 0; i < HOST_ALONE_MAX; i++)
-		if (!h->alone[i].host)
-			return &h->alone[i];
-	return NULL;
+	return !((const struct alone *)alone)->host;
 }
 
 static int worker_start(struct alone *alone)
@@ -72,7 +69,7 @@ int alone_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 {
 	const struct mirror *m = host_mirror_by_name(h, ask->vg, ask->lv);
 	uint32_t timeout_s = ask->timeout_s ? ask->timeout_s : HOST_TIMEOUT_S;
-	struct alone *alone = alone_free(h);
+	struct alone *alone = pool_take(&h->alones, sizeof(*alone), alone_is_free);
 	int r;
 
 	if (!m || !m->is_mine) {
@@ -80,8 +77,8 @@ int alone_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 		return 0;
 	}
 	if (!alone) {
-		cm_err_set(err, "too many operations at a time: try again");
-		return -EBUSY;
+		cm_err_set(err, "no memory");
+		return -ENOMEM;
 	}
 	*alone = (struct alone){ .host = h, .conn = ask->conn };
 	alone->deadline_ms = loop_now_ms(h->loop) + timeout_s * UINT64_C(1000);
@@ -143,9 +140,7 @@ static void on_end(void *ctx)
 
 void alone_tick(struct host *h, uint64_t now_ms)
 {
-	for (uint32_t i = 0; i < HOST_ALONE_MAX; i++) {
-		struct alone *alone = &h->alone[i];
-
+	pool_for_each(struct alone, alone, &h->alones) {
 		if (alone->host && alone->conn && alone->deadline_ms <= now_ms)
 			finish(alone, -ETIMEDOUT, "the operation timed out: see the journal of "
 			       "cmirrord");

@@ -39,8 +39,7 @@ void auto_wish(struct host *h, struct mirror *m)
 
 bool auto_is_over(const struct host *h, uint64_t op_id, const char *dm_uuid)
 {
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++) {
-		const struct op *op = &h->op[i];
+	pool_for_each(struct op, op, &h->ops) {
 		const struct mirror *m;
 
 		if (op->state == OP_FREE || op->id != op_id || op->conn)
@@ -49,16 +48,6 @@ bool auto_is_over(const struct host *h, uint64_t op_id, const char *dm_uuid)
 		return !m || !others_want(m) || stays_down(m);
 	}
 	return false;
-}
-
-/* A node that joins may want hundreds: a few at a time, or they only wait for each other. */
-static bool enough_going(const struct host *h)
-{
-	unsigned int count = 0;
-
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		count += h->op[i].state != OP_FREE && !h->op[i].conn;
-	return count >= OWN_OPS_MAX;
 }
 
 static void auto_op_ended(struct host *h, const struct op *op, int code, const char *text)
@@ -89,7 +78,8 @@ static void try_now(struct host *h, struct mirror *m, uint64_t now_ms)
 	m->retry_at_ms = 0;
 	if (m->is_mine || !others_want(m) || stays_down(m))
 		return;
-	if (enough_going(h)) {
+	/* A node that joins may want hundreds: they would only wait for each other. */
+	if (op_count_own(h) >= OWN_OPS_MAX) {
 		m->retry_at_ms = now_ms + HOST_TICK_MS;
 		return;
 	}

@@ -50,6 +50,22 @@ static void on_end(void *ctx)
 	reply_send(job->host, job->id, -ESRCH, "");
 }
 
+static bool job_is_free(const void *job)
+{
+	return !child_is_running(&((const struct command_job *)job)->child);
+}
+
+static int job_start(struct host *h, uint64_t id, const char *const *args)
+{
+	struct command_job *job = pool_take(&h->commands.jobs, sizeof(*job), job_is_free);
+
+	if (!job)
+		return -ENOMEM;
+	job->host = h;
+	job->id = id;
+	return child_start(&job->child, h->loop, args, on_line, on_end, job);
+}
+
 static int order_take(struct host *h, uint64_t id, const char *line)
 {
 	bool is_report = !strncmp(line, REPORT_START, strlen(REPORT_START));
@@ -60,30 +76,31 @@ static int order_take(struct host *h, uint64_t id, const char *line)
 
 	if (is_report)
 		(void)snprintf(words, sizeof(words), "words=%.8s", line + strlen(REPORT_START));
-	for (struct command_job *job = h->commands.job; job < h->commands.job + COMMANDS_MAX;
-	     job++) {
-		if (is_start && !child_is_running(&job->child)) {
-			job->host = h;
-			job->id = id;
-			return child_start(&job->child, h->loop, args, on_line, on_end, job);
-		}
+	if (is_start)
+		return job_start(h, id, args);
+	pool_for_each(struct command_job, job, &h->commands.jobs) {
 		if (job->id == id && child_is_running(&job->child) &&
 		    strlen(line) < WORK_ORDER_BYTES - 1) {
 			child_order(&job->child, line);
 			return 0;
 		}
 	}
-	return is_start ? -EBUSY : -ESRCH;
+	return -ESRCH;
 }
 
 /* ---- on the client's node ---- */
 
 static struct command_session *session_find(struct host *h, uint64_t id)
 {
-	for (uint32_t i = 0; i < COMMANDS_MAX; i++)
-		if (h->commands.session[i].id == id)
-			return &h->commands.session[i];
+	pool_for_each(struct command_session, session, &h->commands.sessions)
+		if (session->id == id)
+			return session;
 	return NULL;
+}
+
+static bool session_is_free(const void *session)
+{
+	return !((const struct command_session *)session)->id;
 }
 
 static void session_end(struct command_session *session)
@@ -121,7 +138,8 @@ static void reply_keep(struct command_session *session, const struct cvw_msg *ms
 static void session_begin(struct host *h, struct ctl_conn *conn, const struct ctl_req *req,
 			  uint32_t nodeid)
 {
-	struct command_session *session = session_find(h, 0);
+	struct command_session *session =
+		pool_take(&h->commands.sessions, sizeof(*session), session_is_free);
 	struct cm_errmsg ignored;
 	char start[32] = "start";
 	uint64_t seconds;
@@ -130,8 +148,7 @@ static void session_begin(struct host *h, struct ctl_conn *conn, const struct ct
 	if (is_report)
 		(void)snprintf(start, sizeof(start), REPORT_START "%" PRIu64, seconds);
 	if (!session || (!is_report && !host_is_quorate(h))) {
-		ctl_error(conn, -EAGAIN, "%s", session ? "this node has no quorum" :
-			  "too many commands of this node are running on others");
+		ctl_error(conn, -EAGAIN, "%s", session ? "this node has no quorum" : "no memory");
 		return;
 	}
 	*session = (struct command_session){
@@ -205,12 +222,10 @@ bool command_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 
 void commands_expire(struct host *h)
 {
-	for (uint32_t i = 0; i < COMMANDS_MAX; i++) {
-		struct command_session *session = &h->commands.session[i];
-		struct command_job *job = &h->commands.job[i];
-
+	pool_for_each(struct command_job, job, &h->commands.jobs)
 		if (child_is_running(&job->child) && !host_in_view(h, job->id >> 32))
 			child_forget(&job->child);
+	pool_for_each(struct command_session, session, &h->commands.sessions) {
 		if (!session->id)
 			continue;
 		if (!session->has_ended && !host_in_view(h, session->nodeid))

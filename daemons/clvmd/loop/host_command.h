@@ -9,11 +9,10 @@
 #ifndef CM_HOST_COMMAND_H
 #define CM_HOST_COMMAND_H
 
+#include "base/pool.h"
 #include "daemons/clvmd/common/cvw.h"
 #include "daemons/clvmd/loop/child.h"
 #include "lib/daemon/ctl.h"
-
-#define COMMANDS_MAX 64U
 
 struct host;
 
@@ -37,8 +36,7 @@ struct command_job {
 
 /* Zero at first. */
 struct commands {
-	struct command_session session[COMMANDS_MAX];
-	struct command_job job[COMMANDS_MAX];
+	struct pool sessions, jobs;
 };
 
 /*

@@ -413,9 +413,9 @@ static void on_status(struct host *h, struct ctl_conn *conn)
 	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++)
 		if (*h->mirror[i].dm_uuid)
 			put_mirror(h, conn, &h->mirror[i]);
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (h->op[i].state != OP_FREE)
-			put_op(conn, &h->op[i]);
+	pool_for_each(struct op, op, &h->ops)
+		if (op->state != OP_FREE)
+			put_op(conn, op);
 	ctl_end(conn);
 }
 

@@ -137,8 +137,8 @@ void format_tick(struct host *h, uint64_t now_ms)
 	format_remember(h);	/* the first release sends no offer */
 	if (now_ms < h->upgrade_at_ms || !host_is_quorate(h) || format_of_cluster(h, &reason) != 2)
 		return;
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (h->op[i].state != OP_FREE)
+	pool_for_each(struct op, op, &h->ops)
+		if (op->state != OP_FREE)
 			return;
 	for (struct mirror *m = h->mirror; m < h->mirror + HOST_MIRRORS_MAX; m++) {
 		if (m->log_format == 2)

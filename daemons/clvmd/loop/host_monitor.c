@@ -10,6 +10,7 @@
 #include "lib/daemon/lg.h"
 
 #define SILENT_TICKS_MAX (60000U / HOST_TICK_MS)
+#define REFRESHES_MAX 32U	/* the monitor asks again for further ones */
 
 void monitor_tell(struct host *h, const char *word, int number, const char *dm_uuid)
 {
@@ -48,7 +49,7 @@ static bool refresh_start(struct host *h, struct mirror *m, bool is_optional)
 	struct cm_errmsg err;
 
 	(void)is_optional;
-	if (!is_available(h, m))
+	if (!is_available(h, m) || op_count_own(h) >= REFRESHES_MAX)
 		return false;
 	if (!ask.is_quiet)
 		lg_info("%s/%s: recovery after a failure needs a suspend and resume here", m->vg,

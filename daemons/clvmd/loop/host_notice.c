@@ -75,10 +75,10 @@ static void extents_receive(struct host *h, uint32_t from, uint64_t hash, const 
 
 static void device_receive(struct host *h, uint32_t from, uint64_t id, const char *entry)
 {
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++) {
-		struct change *c = h->op[i].change;
+	pool_for_each(struct op, op, &h->ops) {
+		struct change *c = op->change;
 
-		if (h->op[i].state != OP_PREPARE || h->op[i].id != id || !c ||
+		if (op->state != OP_PREPARE || op->id != id || !c ||
 		    device_limits_add(c->limits, clu_node_name(h->clu, from), entry))
 			continue;
 		c->code = -E2BIG;

@@ -56,22 +56,25 @@ static void on_resolve_end(void *ctx)
 		op_finish(the_host, op, -EIO, "the worker that reads the metadata died");
 }
 
+static bool op_is_free(const void *op)
+{
+	return ((const struct op *)op)->state == OP_FREE;
+}
+
 int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 {
 	char vg[CVW_NAME_BYTES + 4], lv[CVW_NAME_BYTES + 4];
 	const char *const args[] = { "resolve", vg, lv, NULL };
-	struct op *op = NULL;
+	struct op *op = pool_take(&h->ops, sizeof(*op), op_is_free);
 	int r;
 
-	for (uint32_t i = 0; !op && i < HOST_OPS_MAX; i++)
-		if (h->op[i].state == OP_FREE)
-			op = &h->op[i];
 	if (!op) {
-		cm_err_set(err, "too many operations at a time: try again");
-		return -EBUSY;
+		cm_err_set(err, "no memory");
+		return -ENOMEM;
 	}
 	memset(op, 0, sizeof(*op));
 	op->id = id_new(h);
+	op->serial = ++h->op_serial;
 	op->verb = ask->verb;
 	op->flags = ask->flags;
 	op->timeout_s = ask->timeout_s ? ask->timeout_s : HOST_TIMEOUT_S;
@@ -112,9 +115,8 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
  * manager. */
 static bool must_queue(struct host *h, const struct op *op)
 {
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (&h->op[i] != op && h->op[i].state > OP_QUEUED &&
-		    !strcmp(h->op[i].top, op->top))
+	pool_for_each(struct op, other, &h->ops)
+		if (other != op && other->state > OP_QUEUED && !strcmp(other->top, op->top))
 			return true;
 	return false;
 }
@@ -144,9 +146,7 @@ void op_owned(struct host *h, const char *name, int result)
 {
 	char mine[HOST_LOCK_BYTES];
 
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++) {
-		struct op *op = &h->op[i];
-
+	pool_for_each(struct op, op, &h->ops) {
 		if (op->state != OP_LOCK)
 			continue;
 		lock_name(HOST_LOCK_OP, op->top, mine);
@@ -215,13 +215,10 @@ static void node_result(struct op_node *node, enum op_node_state good, int code,
 
 void op_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
+	struct op *op = op_find(h, msg->op);
 	struct op_node *node;
-	struct op *op = NULL;
 
-	for (uint32_t i = 0; !op && i < HOST_OPS_MAX; i++)
-		if (h->op[i].state >= OP_SENT && h->op[i].id == msg->op)
-			op = &h->op[i];
-	if (!op)
+	if (!op || op->state < OP_SENT)
 		return;
 	if (msg->type == CVW_OP) {
 		if (from == clu_nodeid(h->clu) && op->state == OP_SENT)
@@ -357,9 +354,7 @@ static void op_step(struct host *h, struct op *op)
 
 void op_view(struct host *h)
 {
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++) {
-		struct op *op = &h->op[i];
-
+	pool_for_each(struct op, op, &h->ops) {
 		if (op->state < OP_PREPARE)
 			continue;
 		for (uint32_t n = 0; n < op->node_count; n++) {
@@ -384,8 +379,7 @@ void op_view(struct host *h)
 /* It cannot read our OP: nobody waits for its answer. */
 void op_node_refused(struct host *h, uint32_t nodeid, const char *text)
 {
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++) {
-		struct op *op = &h->op[i];
+	pool_for_each(struct op, op, &h->ops) {
 		struct op_node *node = op->state == OP_PREPARE ? node_find(op, nodeid) : NULL;
 
 		if (!node || node->state != NODE_PREPARING)
@@ -425,9 +419,7 @@ static void on_deadline(struct host *h, struct op *op)
 
 void op_tick(struct host *h, uint64_t now_ms)
 {
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++) {
-		struct op *op = &h->op[i];
-
+	pool_for_each(struct op, op, &h->ops) {
 		if (op->state == OP_FREE)
 			continue;
 		if (op->state != OP_RESOLVE && op->deadline_ms <= now_ms)
@@ -462,6 +454,23 @@ static void reply(struct host *h, const struct op *op, int code, const char *tex
 	ctl_end(op->conn);
 }
 
+/* The oldest one for that LV is next. The time limits start again if the lock was granted. */
+static void queue_advance(struct host *h, const struct op *ended)
+{
+	struct op *next = NULL;
+
+	pool_for_each(struct op, op, &h->ops) {
+		if (op->state != OP_QUEUED || strcmp(op->top, ended->top))
+			continue;
+		if (ended->state > OP_LOCK)
+			op_stage(h, op, OP_QUEUED, HOST_LOCK_TIMEOUT_S);
+		if (!next || op->serial < next->serial)
+			next = op;
+	}
+	if (next)
+		op_lock(h, next);
+}
+
 static void op_finish(struct host *h, struct op *op, int code, const char *text)
 {
 	bool had_lock = op->state >= OP_LOCK;
@@ -479,10 +488,6 @@ static void op_finish(struct host *h, struct op *op, int code, const char *text)
 	if (ended.hooks.ended)
 		ended.hooks.ended(h, &ended, code, text);
 	change_free(&ended);	/* @text may be in it */
-	for (uint32_t i = 0; had_lock && i < HOST_OPS_MAX; i++) {
-		if (h->op[i].state == OP_QUEUED && !strcmp(h->op[i].top, ended.top)) {
-			op_lock(h, &h->op[i]);
-			break;
-		}
-	}
+	if (had_lock)
+		queue_advance(h, &ended);
 }

@@ -15,9 +15,9 @@ static void on_end(void *ctx);
 
 static struct part *part_find(struct host *h, uint64_t op)
 {
-	for (uint32_t i = 0; i < HOST_PARTS_MAX; i++)
-		if (h->part[i].state != PART_FREE && h->part[i].op == op)
-			return &h->part[i];
+	pool_for_each(struct part, part, &h->parts)
+		if (part->state != PART_FREE && part->op == op)
+			return part;
 	return NULL;
 }
 
@@ -122,19 +122,22 @@ static int worker_start(struct host *h, struct part *part, const struct cvw_msg 
 	return child_start(&part->child, h->loop, args, on_line, on_end, part);
 }
 
+static bool part_is_free(const void *part)
+{
+	return ((const struct part *)part)->state == PART_FREE;
+}
+
 static void part_begin(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
-	struct part *part = NULL;
 	struct cm_errmsg err;
+	struct part *part;
 	int r;
 
 	if (msg->target && msg->target != clu_nodeid(h->clu))
 		return;
-	for (uint32_t i = 0; !part && i < HOST_PARTS_MAX; i++)
-		if (h->part[i].state == PART_FREE)
-			part = &h->part[i];
+	part = pool_take(&h->parts, sizeof(*part), part_is_free);
 	if (!part) {
-		answer(h, msg->op, CVW_READY, -EBUSY, "too many operations at a time: try again");
+		answer(h, msg->op, CVW_READY, -ENOMEM, "no memory");
 		return;
 	}
 	if (msg->flags & CVW_F_AUTO && auto_is_over(h, msg->op, msg->dm_uuid)) {
@@ -260,9 +263,7 @@ static void part_end(struct part *part)
  */
 void part_view(struct host *h)
 {
-	for (uint32_t i = 0; i < HOST_PARTS_MAX; i++) {
-		struct part *part = &h->part[i];
-
+	pool_for_each(struct part, part, &h->parts) {
 		if (part->state == PART_FREE || host_in_view(h, part->leader))
 			continue;
 		part->is_left = true;

@@ -8,7 +8,9 @@
 #include "lib/daemon/cluster_request.h"
 #include "lib/daemon/lg.h"
 
-#define TIMEOUT_MS 45000U
+#define TIMEOUT_MS	45000U
+#define SENT_MAX	4U	/* of one verb, by this node */
+#define HUNG_MAX	8U	/* workers of one verb; then it is refused */
 
 static void text_set(struct cvw_msg *msg, int code, const char *text)
 {
@@ -17,6 +19,15 @@ static void text_set(struct cvw_msg *msg, int code, const char *text)
 	for (char *c = msg->text; *c; c++)
 		if (iscntrl((unsigned char)*c))
 			*c = ' ';
+}
+
+static uint64_t timeout_ms(const char *text)
+{
+	if (!strncmp(text, "vg-starting ", 12) || !strncmp(text, "vg-fate ", 8))
+		return VG_QUESTION_S * 1000ULL;
+	if (strncmp(text, "checkpoint-", 11) != 0)
+		return TIMEOUT_MS;
+	return (strstr(text, " 0:0") ? CHECKPOINT_ASK_S : CHECKPOINT_TELL_S) * 1000ULL;
 }
 
 /* ---- on every node ---- */
@@ -40,12 +51,19 @@ static void on_end(void *ctx)
 	host_send(job->host, &job->reply);
 }
 
-/* A hung PV, or the scrubs of many nodes, must leave room for the other requests. */
-static uint32_t first_slot(const char *verb)
+static bool job_is_free(const void *job)
 {
-	if (!strncmp(verb, "scrub-", 6))
-		return REQUEST_JOBS_MAX * 3 / 4;
-	return strcmp(verb, "visible-pvs") ? 0 : REQUEST_JOBS_MAX / 2;
+	return !child_is_running(&((const struct request_job *)job)->child);
+}
+
+static uint32_t hung_count(const struct host *h, const char *verb)
+{
+	uint32_t count = 0;
+
+	pool_for_each(struct request_job, job, &h->requests.jobs)
+		count += !job_is_free(job) && !strcmp(job->verb, verb) &&
+			 job->late_ms <= loop_now_ms(h->loop);
+	return count;
 }
 
 static bool is_request(const char *verb)
@@ -66,24 +84,25 @@ static bool is_request(const char *verb)
 
 static int job_start(struct host *h, const struct cvw_msg *msg)
 {
-	char verb[32] = "", words[256] = "words=", action[408] = "action=";
+	char verb[REQUEST_VERB_BYTES] = "", words[256] = "words=", action[408] = "action=";
 	const char *const args[] = { verb, words, action, NULL };
+	struct request_job *job;
 
 	(void)sscanf(msg->text, "%31s %240s %400s", verb, words + strlen(words),
 		     action + strlen(action));
 	if (!is_request(verb))
 		return -EOPNOTSUPP;
-	for (uint32_t i = first_slot(verb); i < REQUEST_JOBS_MAX; i++) {
-		struct request_job *job = &h->requests.job[i];
-
-		if (child_is_running(&job->child))
-			continue;
-		job->host = h;
-		job->reply = (struct cvw_msg){ .type = CVW_REPLY, .op = msg->op };
-		text_set(&job->reply, -EIO, "the worker died");
-		return child_start(&job->child, h->loop, args, on_line, on_end, job);
-	}
-	return -EBUSY;
+	if (hung_count(h, verb) >= HUNG_MAX)
+		return -EBUSY;
+	job = pool_take(&h->requests.jobs, sizeof(*job), job_is_free);
+	if (!job)
+		return -ENOMEM;
+	job->host = h;
+	memcpy(job->verb, verb, sizeof(verb));
+	job->late_ms = loop_now_ms(h->loop) + timeout_ms(msg->text);
+	job->reply = (struct cvw_msg){ .type = CVW_REPLY, .op = msg->op };
+	text_set(&job->reply, -EIO, "the worker died");
+	return child_start(&job->child, h->loop, args, on_line, on_end, job);
 }
 
 /* ---- on the node that asks ---- */
@@ -113,39 +132,62 @@ uint64_t request_id_next(struct host *h)
 	return (uint64_t)clu_nodeid(h->clu) << 32 | (uint32_t)h->requests.last_number;
 }
 
-static uint64_t timeout_ms(const char *text)
+static bool request_is_free(const void *request)
 {
-	if (text && (!strncmp(text, "vg-starting ", 12) || !strncmp(text, "vg-fate ", 8)))
-		return VG_QUESTION_S * 1000ULL;
-	if (!text || strncmp(text, "checkpoint-", 11) != 0)
-		return TIMEOUT_MS;
-	return (strstr(text, " 0:0") ? CHECKPOINT_ASK_S : CHECKPOINT_TELL_S) * 1000ULL;
+	return !((const struct request *)request)->conn;
+}
+
+static bool has_turn(const struct host *h, const struct request *request)
+{
+	uint32_t ahead = 0;
+
+	pool_for_each(struct request, other, &h->requests.made)
+		ahead += other->conn && other->serial < request->serial &&
+			 !strcmp(other->verb, request->verb);
+	return ahead < SENT_MAX;
+}
+
+static void request_send(struct host *h, struct request *request)
+{
+	request->deadline_ms = loop_now_ms(h->loop) + timeout_ms(request->msg.text);
+	request->pending_count = h->view.member_count;
+	memcpy(request->pending, h->view.member, h->view.member_count * sizeof(*h->view.member));
+	ctl_ok(request->conn);
+	host_send(h, &request->msg);
+}
+
+static void queue_advance(struct host *h)
+{
+	pool_for_each(struct request, request, &h->requests.made) {
+		if (!request->conn || request->deadline_ms)
+			continue;
+		if (!host_is_quorate(h) || ctl_is_closed(request->conn)) {
+			ctl_error(request->conn, -EAGAIN,
+				  "this node has no quorum: start more nodes of the cluster");
+			ctl_end(request->conn);
+			request->conn = NULL;
+		} else if (has_turn(h, request)) {
+			request_send(h, request);
+		}
+	}
 }
 
 void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 {
-	struct request *request = h->requests.made;
-	struct cvw_msg msg = { .type = CVW_REQUEST };
-	uint64_t now_ms = loop_now_ms(h->loop);
+	struct request *request = pool_take(&h->requests.made, sizeof(*request), request_is_free);
 
-	while (request->conn && request < h->requests.made + REQUESTS_MAX - 1)
-		request++;
-	if (request->conn || !host_is_quorate(h)) {
-		ctl_error(conn, -EAGAIN, "%s", request->conn ?
-			  "another request is in progress on this node: try again" :
-			  "this node has no quorum: start more nodes of the cluster");
+	if (!request) {
+		ctl_error(conn, -ENOMEM, "no memory");
 		ctl_end(conn);
 		return;
 	}
-	request->conn = conn;
-	request->id = request_id_next(h);
-	request->deadline_ms = now_ms + timeout_ms(text);
-	request->pending_count = h->view.member_count;
-	memcpy(request->pending, h->view.member, h->view.member_count * sizeof(*h->view.member));
-	ctl_ok(conn);
-	msg.op = request->id;
-	text_set(&msg, 0, text ? text : "");
-	host_send(h, &msg);
+	*request = (struct request){
+		.conn = conn, .msg = { .type = CVW_REQUEST, .op = request_id_next(h) },
+	};
+	request->serial = h->requests.last_number;
+	text_set(&request->msg, 0, text ? text : "");
+	(void)sscanf(request->msg.text, "%31s", request->verb);
+	queue_advance(h);
 }
 
 void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
@@ -160,13 +202,11 @@ void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		}
 		return;
 	}
-	for (uint32_t slot = 0; slot < REQUESTS_MAX; slot++) {
-		struct request *request = &h->requests.made[slot];
-
-		for (uint32_t i = 0; msg->op == request->id && i < request->pending_count; i++)
+	pool_for_each(struct request, request, &h->requests.made)
+		for (uint32_t i = 0; msg->op == request->msg.op && i < request->pending_count; i++)
 			if (request->pending[i] == from)
 				node_finish(h, request, i, msg->code, msg->text);
-	}
+	queue_advance(h);
 }
 
 static void request_expire(struct host *h, struct request *request, uint64_t now_ms)
@@ -183,6 +223,7 @@ static void request_expire(struct host *h, struct request *request, uint64_t now
 
 void request_tick(struct host *h, uint64_t now_ms)
 {
-	for (uint32_t slot = 0; slot < REQUESTS_MAX; slot++)
-		request_expire(h, &h->requests.made[slot], now_ms);
+	pool_for_each(struct request, request, &h->requests.made)
+		request_expire(h, request, now_ms);
+	queue_advance(h);
 }

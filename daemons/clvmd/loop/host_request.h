@@ -2,7 +2,12 @@
 /*
  * host_request.h - a request that every node carries out on its own: one REQUEST, and one REPLY
  * from each node. Unlike an operation it names no mirror, takes no lock and is never undone, so it
- * must be safe to repeat. The text of a request is a worker's verb and at most two words:
+ * must be safe to repeat.
+ *
+ * A node has a few requests of each verb under way, and further ones wait there in order. A verb
+ * that hangs thus delays no other, and a worker can make a request with another verb.
+ *
+ * The text of a request is a worker's verb and at most two words:
  *
  *	checkpoint-seen VG_UUID CHECKPOINT	checkpoint_peers.c
  *	confirm-off NODEID	work_confirm.c
@@ -29,13 +34,13 @@
 #ifndef CM_CLVMD_HOST_REQUEST_H
 #define CM_CLVMD_HOST_REQUEST_H
 
+#include "base/pool.h"
 #include "daemons/clvmd/common/cvw.h"
 #include "daemons/clvmd/loop/child.h"
 #include "lib/cluster/clu.h"
 #include "lib/daemon/ctl.h"
 
-#define REQUESTS_MAX		4U
-#define REQUEST_JOBS_MAX	16U
+#define REQUEST_VERB_BYTES	32
 
 struct host;
 
@@ -43,20 +48,24 @@ struct request_job {		/* free while its child is not running */
 	struct host *host;
 	struct child child;
 	struct cvw_msg reply;
+	char verb[REQUEST_VERB_BYTES];
+	uint64_t late_ms;	/* the node that has asked waits until then */
 };
 
 /* One that was made on this node. */
 struct request {
 	struct ctl_conn *conn;	/* NULL = free */
-	uint64_t id, deadline_ms;
+	struct cvw_msg msg;
+	char verb[REQUEST_VERB_BYTES];
+	uint64_t serial;
+	uint64_t deadline_ms;	/* 0 while it waits for its turn */
 	uint32_t pending_count, pending[CLU_NODES_MAX];	/* nodes that have not replied */
 };
 
 /* Zero at first. */
 struct requests {
 	uint64_t last_number;
-	struct request made[REQUESTS_MAX];
-	struct request_job job[REQUEST_JOBS_MAX];
+	struct pool made, jobs;
 };
 
 /* Its upper half is the id of this node. */

@@ -7,12 +7,14 @@
 #include "daemons/clvmd/loop/host.h"
 #include "lib/daemon/lg.h"
 
-#define JOBS_MAX 16U	/* csnapd repeats a request that is refused */
+#define HUNG_MAX 16U	/* csnapd repeats a request that is refused */
 
-static struct job {
+struct job {
 	struct child child;
 	struct ctl_conn *conn;	/* NULL once it is answered */
-} jobs[JOBS_MAX];
+};
+
+static struct pool jobs;
 
 static void answer(struct ctl_conn **conn, int code, const char *text)
 {
@@ -47,6 +49,21 @@ static void on_end(void *ctx)
 	answer(&job->conn, -EIO, "the worker died");
 }
 
+static bool job_is_free(const void *job)
+{
+	return !child_is_running(&((const struct job *)job)->child);
+}
+
+/* The workers for which no client waits any more. */
+static uint32_t hung_count(void)
+{
+	uint32_t count = 0;
+
+	pool_for_each(struct job, job, &jobs)
+		count += !job_is_free(job) && (!job->conn || ctl_is_closed(job->conn));
+	return count;
+}
+
 void snapshot_mark_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	const char *vg = ctl_req_get(req, "vg"), *store = ctl_req_get(req, "store");
@@ -55,13 +72,13 @@ void snapshot_mark_start(struct host *h, struct ctl_conn *conn, const struct ctl
 	const char *const args[] = {
 		"snapshot-mark", words, set && !strcmp(set, "1") ? "sync=1" : "sync=0", NULL,
 	};
-	struct job *job = jobs;
+	struct job *job = pool_take(&jobs, sizeof(*job), job_is_free);
 
 	(void)snprintf(words, sizeof(words), "words=%s/%s", vg ? vg : "", store ? store : "");
-	while (job < jobs + JOBS_MAX && child_is_running(&job->child))
-		job++;
-	if (job == jobs + JOBS_MAX || child_start(&job->child, h->loop, args, on_line, on_end, job))
-		answer(&conn, -EBUSY, "too many requests at a time: try again");
+	if (hung_count() >= HUNG_MAX)
+		answer(&conn, -EBUSY, "earlier requests still hang: try again");
+	else if (!job || child_start(&job->child, h->loop, args, on_line, on_end, job))
+		answer(&conn, -EBUSY, "cannot start a worker process: try again");
 	else
 		job->conn = conn;
 }

@@ -97,34 +97,43 @@ void host_mirror_note(struct host *h, const char *dm_uuid, const char *fmt, ...)
 	m->note_s = time(NULL);
 }
 
+uint32_t op_count_own(const struct host *h)
+{
+	uint32_t count = 0;
+
+	pool_for_each(struct op, op, &h->ops)
+		count += op->state != OP_FREE && !op->conn;
+	return count;
+}
+
 bool op_is_on(const struct host *h, const char *dm_uuid)
 {
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (h->op[i].state != OP_FREE && !strcmp(h->op[i].dm_uuid, dm_uuid))
+	pool_for_each(struct op, op, &h->ops)
+		if (op->state != OP_FREE && !strcmp(op->dm_uuid, dm_uuid))
 			return true;
 	return false;
 }
 
 bool op_is_quiet(const struct host *h, uint64_t id)
 {
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (h->op[i].state != OP_FREE && h->op[i].id == id)
-			return h->op[i].is_quiet;
+	pool_for_each(struct op, op, &h->ops)
+		if (op->state != OP_FREE && op->id == id)
+			return op->is_quiet;
 	return false;
 }
 
-const struct op *op_find(const struct host *h, uint64_t id)
+struct op *op_find(const struct host *h, uint64_t id)
 {
-	for (uint32_t i = 0; i < HOST_OPS_MAX; i++)
-		if (h->op[i].state != OP_FREE && h->op[i].id == id)
-			return &h->op[i];
+	pool_for_each(struct op, op, &h->ops)
+		if (op->state != OP_FREE && op->id == id)
+			return op;
 	return NULL;
 }
 
 bool part_is_on(const struct host *h, const char *dm_uuid)
 {
-	for (uint32_t i = 0; i < HOST_PARTS_MAX; i++)
-		if (h->part[i].state != PART_FREE && !strcmp(h->part[i].dm_uuid, dm_uuid))
+	pool_for_each(struct part, part, &h->parts)
+		if (part->state != PART_FREE && !strcmp(part->dm_uuid, dm_uuid))
 			return true;
 	return false;
 }

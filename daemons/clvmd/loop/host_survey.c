@@ -291,11 +291,6 @@ void survey_start(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 	uint64_t now_ms = loop_now_ms(h->loop), end_ms, patience_ms;
 	struct cm_errmsg ignored;
 
-	if (survey->client_count == SURVEY_CLIENTS_MAX) {
-		ctl_error(conn, -EBUSY, "too many clients wait for the cluster view");
-		ctl_end(conn);
-		return;
-	}
 	/* The request may have waited in the socket, so the client states its deadline. */
 	if (ctl_req_get_u64(req, "end_ms", UINT64_MAX, &end_ms, &ignored) || !end_ms)
 		end_ms = now_ms + WAIT_MS;

@@ -12,8 +12,6 @@
 #include "lib/cluster/clu.h"
 #include "lib/daemon/ctl.h"
 
-#define SURVEY_CLIENTS_MAX	(CTL_CONNS_MAX / 2)
-
 struct host;
 
 /* Zero at first. */
@@ -29,7 +27,7 @@ struct survey {
 	struct survey_client {
 		struct ctl_conn *conn;
 		uint64_t round_ms, end_ms;
-	} client[SURVEY_CLIENTS_MAX];
+	} client[CTL_CONNS_MAX];
 	struct peer_report peer[CLU_NODES_MAX];
 	uint64_t round_ms, delivered_round_ms;
 	struct loop_timer timer;

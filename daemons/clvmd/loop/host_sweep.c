@@ -13,16 +13,19 @@
 #define FIRST_MS	2000u	/* those who hold the mirror suspended want the VG's lock first */
 #define TRIES_MAX	15u	/* each twice as late, 18 hours in all: fencing may be by hand */
 
+static bool sweep_is_free(const void *sweep)
+{
+	return !*((const struct sweep *)sweep)->vg;
+}
+
 void sweep_want(struct host *h, const char *vg, const char *lv, const char *dm_uuid)
 {
 	struct sweep *sweep = NULL;
 
-	for (struct sweep *s = h->sweep; s < h->sweep + HOST_SWEEPS_MAX; s++) {
-		bool is_same = s != h->sweeping && !strcmp(s->vg, vg) && !strcmp(s->lv, lv);
-
-		if (is_same || (!sweep && !*s->vg))
+	pool_for_each(struct sweep, s, &h->sweeps)
+		if (s != h->sweeping && !strcmp(s->vg, vg) && !strcmp(s->lv, lv))
 			sweep = s;
-	}
+	sweep = sweep ?: pool_take(&h->sweeps, sizeof(*sweep), sweep_is_free);
 	if (!sweep)
 		return;		/* its next change or activation finds them */
 	memset(sweep, 0, sizeof(*sweep));
@@ -71,8 +74,8 @@ static void run(struct host *h, struct sweep *sweep)
 
 void sweep_tick(struct host *h, uint64_t now_ms)
 {
-	for (struct sweep *s = h->sweep; s < h->sweep + HOST_SWEEPS_MAX && !h->sweeping; s++) {
-		if (!*s->vg || !host_is_quorate(h) || part_is_on(h, s->dm_uuid))
+	pool_for_each(struct sweep, s, &h->sweeps) {
+		if (h->sweeping || !*s->vg || !host_is_quorate(h) || part_is_on(h, s->dm_uuid))
 			continue;
 		if (!s->at_ms)
 			s->at_ms = now_ms + ((uint64_t)FIRST_MS << s->try_count);

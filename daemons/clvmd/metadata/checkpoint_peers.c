@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,7 +14,6 @@
 
 #define FORMAT		"%" PRIu64 ":%" PRIu64
 #define MARGIN_S	2	/* clvmd gives up on a silent node first */
-#define BUSY_MS		100
 
 static bool parse(const char *text, struct checkpoint *checkpoint)
 {
@@ -74,12 +72,8 @@ static void request_send(const char *vg_uuid, struct checkpoint told, struct met
 	int timeout_s = (told.seqno ? CHECKPOINT_TELL_S : CHECKPOINT_ASK_S) + MARGIN_S;
 	struct cm_errmsg ignored;
 
-	/* Other workers can occupy all of clvmd's requests for as long. */
-	for (int ms = 0; ms < timeout_s * 1000; ms += BUSY_MS, (void)poll(NULL, 0, BUSY_MS))
-		if (cluster_request(timeout_s, on_reply, learner, &ignored,
-				    "checkpoint-seen %s " FORMAT, vg_uuid, told.seqno,
-				    told.time_s) != -EAGAIN)
-			return;
+	(void)cluster_request(timeout_s, on_reply, learner, &ignored, "checkpoint-seen %s " FORMAT,
+			      vg_uuid, told.seqno, told.time_s);
 }
 
 void checkpoint_peers_tell(const struct metadata_view *view)

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "lib/daemon/command_queue.h"
 #include "lib/daemon/command_stream.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_agent.h"
@@ -57,6 +58,10 @@ static int parsed_run(struct opts *opts)
 	if (opts_has_any(opts, "help longhelp version"))
 		return stock_exec(opts->argv);
 	ask_set_quiet(opts_count(opts, "quiet"));
+	/* A repair, or the extension of a snapshot that fills up, cannot wait. */
+	if (opts_has_any(opts, "repair usepolicies"))
+		command_queue_bypass();
+	command_queue_enter(COMMAND_QUEUE_DIR, COMMAND_QUEUE_STALL_MS);
 	if (partial_activation_is_refused(opts) || former_pv_refuses(opts))
 		return STOCK_FAILED;
 	agent_command_prepare(opts);

@@ -16,6 +16,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "lib/daemon/command_queue.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/format/snap_size.h"
@@ -483,7 +484,10 @@ bool creation_await_turn(const char *vg)
 	(void)snprintf(path, sizeof(path), CM_RUN_DIR "/snapshots-%s.lock", vg);
 	if (fd < 0)
 		fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
-	return fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) && !flock(fd, LOCK_EX);
+	if (fd < 0 || !flock(fd, LOCK_EX | LOCK_NB))
+		return false;
+	command_queue_leave();	/* so that a guest can start during a backup of many LVs */
+	return !flock(fd, LOCK_EX);
 }
 
 static int plain_create(const struct vg_lv *lv, const struct opts *opts)
