@@ -16,7 +16,7 @@ suspects_are() { # suspects_are NAME...
 	tagged=$(on 1 lvs --noheadings -o lv_name @cmirror_suspect | xargs)
 	[ "$tagged" = "$*" ] || die "the tag is on '$tagged', not on '$*'"
 }
-snapshot() { on 1 lvcreate -s -L12M -n "$@"; }
+snapshot() { on 1 lvcreate -s -m0 -L12M -n "$@"; }
 
 arrays_vg a b c d
 data_create a b
