@@ -5,6 +5,7 @@
  *
  *	guard_target.c	what device-mapper calls
  *	guard_device.c	the devices below, which outlive the tables
+ *	guard_queue.c	the bios that wait for a device, and their order
  *	guard_io.c	copying, submitting and abandoning requests
  *	guard_timer.c	reports overdue legs, and cuts off the dropped ones
  *	guard_proc.c	what clvmd reads and sets
@@ -20,6 +21,7 @@
 
 #include <linux/hashtable.h>
 #include <linux/mempool.h>
+#include <linux/mm.h>
 #include <linux/sizes.h>
 
 #include "mirror/cmk.h"
@@ -27,6 +29,21 @@
 #define GUARD_HZ	4UL
 #define GUARD_IO_BYTES	SZ_256K
 #define GUARD_HASH_BITS	10
+
+/* Waiting bios from one stripe of a guard. The device's lock protects them. */
+struct guard_flow {
+	struct list_head list;			/* in its queue, while it has bios */
+	struct bio_list bios;
+	unsigned long queued_cost, taken_cost;	/* totals, of the bios in and out */
+};
+
+struct guard_queue {
+	struct list_head flows;			/* the first has its turn */
+	struct list_head parked;		/* flows that wait for a lengthy request to end */
+	unsigned long turn_cost;		/* taken in this turn */
+	u32 lengthy_count;			/* taken, and not ended */
+	wait_queue_head_t turn;
+};
 
 struct guard_device {
 	struct list_head list;
@@ -45,10 +62,8 @@ struct guard_device {
 	bool wants_hold, is_held;
 
 	spinlock_t lock;			/* of the rest; irqs off */
-	struct bio_list waiting;
+	struct guard_queue queue;
 	struct list_head submitted;
-	unsigned long queued_cost, taken_cost;	/* totals, of the bios in and out of @waiting */
-	wait_queue_head_t turn;
 	unsigned long used_cost;		/* of the requests that are not freed yet */
 	unsigned long submitted_at;
 	u32 abandoned;
@@ -59,6 +74,7 @@ struct guard_stripe {
 	struct dm_dev *dev;
 	sector_t start;
 	struct guard_device *device;
+	struct guard_flow ordinary, lengthy;
 };
 
 struct guard {
@@ -84,7 +100,7 @@ struct guard_request {
 	struct guard_device *device;
 	struct bio *origin;		/* NULL: a probe, or abandoned */
 	bool is_abandoned;
-	bool is_lengthy;		/* a discard or write-zeroes */
+	bool is_lengthy;
 	bool is_shared;			/* its pages are those of the mirror's copy */
 	u32 bytes;			/* of data */
 	unsigned long submitted_at;
@@ -107,12 +123,20 @@ void guard_device_put(struct guard_device *device);
 struct guard_device *guard_device_find(dev_t dev);
 void guard_device_reap(struct guard_device *device);	/* if nothing needs it any more */
 
+/* ---- guard_queue.c ---- */
+void guard_queue_init(struct guard_queue *queue);
+/* Takes @bio, whose sector is that on the stripe's device. Sleeps while its flow is long. */
+void guard_enqueue(struct guard *guard, struct guard_stripe *stripe, struct bio *bio);
+/* The rest need the device's lock. After taking bios, the caller wakes queue->turn. */
+struct bio *guard_queue_peek(struct guard_queue *queue);	/* NULL if none is due */
+struct bio *guard_queue_pop(struct guard_queue *queue);		/* what the last peek has found */
+void guard_queue_lengthy_ended(struct guard_queue *queue);
+void guard_queue_take_cut_off(struct guard_queue *queue, struct bio_list *taken);
+
 /* ---- guard_io.c ---- */
 int guard_io_init(void);	/* once for the module; 0 or -ENOMEM */
 void guard_io_exit(void);
 void guard_submit_work(struct work_struct *work);
-/* Takes @bio, whose sector is that on @device. Sleeps while much is queued before it. */
-void guard_enqueue(struct guard_device *device, struct guard *guard, struct bio *bio);
 /* Fails the waiting I/O of guards that are cut off, and abandons what may be abandoned. */
 void guard_release(struct guard_device *device);
 
@@ -128,6 +152,29 @@ void guard_proc_unregister(void);
 static inline struct guard_io *guard_io_of(struct bio *bio)
 {
 	return dm_per_bio_data(bio, sizeof(struct guard_io));
+}
+
+static inline u32 guard_data_bytes(struct bio *bio)
+{
+	return bio_has_data(bio) ? bio->bi_iter.bi_size : 0;
+}
+
+/* A discard or write-zeroes needs no memory, but much of the device's time. */
+static inline bool guard_is_lengthy(struct bio *bio)
+{
+	return bio_sectors(bio) && !bio_has_data(bio);
+}
+
+/* The memory that a request with @bytes of data takes. */
+static inline unsigned long guard_cost_of(u32 bytes)
+{
+	return PAGE_ALIGN(bytes) + SZ_512;
+}
+
+static inline void guard_origin_end(struct bio *origin, blk_status_t status)
+{
+	origin->bi_status = status;
+	bio_endio(origin);
 }
 
 /* The guard of @request, if that was sent before its leg could have returned. Otherwise NULL. */

@@ -44,7 +44,7 @@ static struct guard_device *device_open(dev_t dev, u32 deadline_s)
 	device->overdue_at = device->stalled_at;
 	spin_lock_init(&device->lock);
 	INIT_LIST_HEAD(&device->submitted);
-	init_waitqueue_head(&device->turn);
+	guard_queue_init(&device->queue);
 	INIT_WORK(&device->submit_work, guard_submit_work);
 	INIT_WORK(&device->close_work, close_work);
 	/* Unbound, or a real-time task on one processor could stop the I/O of all. */

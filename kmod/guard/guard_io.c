@@ -4,7 +4,7 @@
  * cannot touch: its own, or those of the mirror's copy of a write (mirror/target_buffer.c).
  *
  * The worker never sleeps while it alone knows of a caller's bio. So whatever it blocks on, each
- * such bio is in device->waiting or belongs to a submitted request, where guard_release() finds it.
+ * such bio is in device->queue or belongs to a submitted request, where guard_release() finds it.
  */
 #include <linux/mm.h>
 
@@ -12,7 +12,6 @@
 #include "guard/guard.h"
 #include "mirror/target.h"
 
-#define QUEUE_COST	SZ_2M	/* or one writer's backlog would delay all others */
 #define BUDGET_MAX	SZ_64M
 #define IRQ_COPY_BYTES	SZ_32K	/* a longer copy would hold up other interrupts */
 #define RAM_SHARE	64
@@ -37,32 +36,15 @@ void guard_io_exit(void)
 	destroy_workqueue(finish_wq);
 }
 
-static u32 data_bytes(struct bio *bio)
-{
-	return bio_has_data(bio) ? bio->bi_iter.bi_size : 0;
-}
-
 static bool is_shareable(struct bio *bio)
 {
-	return data_bytes(bio) && op_is_write(bio_op(bio)) && cmk_buffer_is_sealed(bio);
-}
-
-/* The memory that a request takes. */
-static unsigned long cost_of(u32 bytes)
-{
-	return PAGE_ALIGN(bytes) + SZ_512;
+	return guard_data_bytes(bio) && op_is_write(bio_op(bio)) && cmk_buffer_is_sealed(bio);
 }
 
 static bool has_budget(const struct guard_device *device)
 {
 	return device->used_cost < BUDGET_MAX &&
 	       device->used_cost >> PAGE_SHIFT < totalram_pages() / RAM_SHARE;
-}
-
-static void origin_end(struct bio *origin, blk_status_t status)
-{
-	origin->bi_status = status;
-	bio_endio(origin);
 }
 
 /* ---- requests ---- */
@@ -101,7 +83,7 @@ static void memory_free(const struct guard_request *request, struct page *page)
 static void request_free(struct guard_request *request)
 {
 	struct guard_device *device = request->device;
-	unsigned long flags, cost = cost_of(request->bytes);
+	unsigned long flags, cost = guard_cost_of(request->bytes);
 	u32 i;
 
 	for (i = 0; i < request->bio.bi_vcnt; i++)
@@ -109,7 +91,7 @@ static void request_free(struct guard_request *request)
 	bio_put(&request->bio);
 	/* The device can be closed after this. */
 	spin_lock_irqsave(&device->lock, flags);
-	if (!bio_list_empty(&device->waiting))
+	if (guard_queue_peek(&device->queue))
 		queue_work(device->wq, &device->submit_work);
 	device->used_cost -= cost;
 	spin_unlock_irqrestore(&device->lock, flags);
@@ -131,7 +113,7 @@ static void request_finish(struct guard_request *request)
 	}
 	request_free(request);
 	if (origin)
-		origin_end(origin, status);
+		guard_origin_end(origin, status);
 }
 
 static void finish_work(struct work_struct *work)
@@ -148,6 +130,8 @@ static void request_end(struct bio *bio)
 	spin_lock_irqsave(&device->lock, flags);
 	list_del(&request->list);
 	device->abandoned -= request->is_abandoned;
+	if (request->is_lengthy)
+		guard_queue_lengthy_ended(&device->queue);
 	spin_unlock_irqrestore(&device->lock, flags);
 	if (request->bytes > IRQ_COPY_BYTES && has_data_for_caller(request)) {
 		INIT_WORK(&request->finish_work, finish_work);
@@ -175,17 +159,10 @@ static struct guard_request *request_alloc(struct guard_device *device, u32 byte
 	return request;
 }
 
-static struct bio *waiting_pop(struct guard_device *device)
-{
-	struct bio *bio = bio_list_pop(&device->waiting);
-
-	WRITE_ONCE(device->taken_cost, device->taken_cost + cost_of(data_bytes(bio)));
-	return bio;
-}
-
 static bool request_fits(const struct guard_request *request, struct bio *origin)
 {
-	return data_bytes(origin) == request->bytes && is_shareable(origin) == request->is_shared;
+	return guard_data_bytes(origin) == request->bytes &&
+	       is_shareable(origin) == request->is_shared;
 }
 
 /* False if the bio for which it was allocated has been failed meanwhile. */
@@ -195,15 +172,15 @@ static bool request_fill(struct guard_request *request)
 	struct bio *origin, *bio = &request->bio;
 
 	spin_lock_irq(&device->lock);
-	origin = bio_list_peek(&device->waiting);
-	origin = origin && request_fits(request, origin) ? waiting_pop(device) : NULL;
+	origin = guard_queue_peek(&device->queue);
+	origin = origin && request_fits(request, origin) ? guard_queue_pop(&device->queue) : NULL;
 	spin_unlock_irq(&device->lock);
 	if (!origin)
 		return false;
-	if (wq_has_sleeper(&device->turn))
-		wake_up_all(&device->turn);
+	if (wq_has_sleeper(&device->queue.turn))
+		wake_up_all(&device->queue.turn);
 	request->origin = origin;
-	request->is_lengthy = bio_sectors(origin) && !request->bytes;
+	request->is_lengthy = guard_is_lengthy(origin);
 	bio->bi_opf = origin->bi_opf & KEPT_FLAGS;
 	bio->bi_ioprio = origin->bi_ioprio;
 	bio->bi_iter.bi_sector = origin->bi_iter.bi_sector;
@@ -235,17 +212,19 @@ static bool submit_next(struct guard_device *device)
 {
 	struct guard_request *request;
 	bool is_probe, is_due, is_shared;
+	struct bio *next;
 	u32 bytes;
 
 	spin_lock_irq(&device->lock);
-	is_probe = bio_list_empty(&device->waiting);
+	next = guard_queue_peek(&device->queue);
+	is_probe = !next;
 	is_due = is_probe ? device->wants_probe : has_budget(device);
 	bytes = is_probe ? bdev_logical_block_size(cmk_bdev_of(&device->bdev)) :
-			   data_bytes(bio_list_peek(&device->waiting));
-	is_shared = !is_probe && is_shareable(bio_list_peek(&device->waiting));
+			   guard_data_bytes(next);
+	is_shared = !is_probe && is_shareable(next);
 	device->wants_probe = false;
 	if (is_due)
-		device->used_cost += cost_of(bytes);
+		device->used_cost += guard_cost_of(bytes);
 	spin_unlock_irq(&device->lock);
 	if (!is_due)
 		return false;
@@ -268,53 +247,7 @@ void guard_submit_work(struct work_struct *work)
 	blk_finish_plug(&plug);
 }
 
-/* ---- callers ---- */
-
-static bool is_near_turn(const struct guard_device *device, unsigned long place)
-{
-	return (long)(place - READ_ONCE(device->taken_cost)) < QUEUE_COST;
-}
-
-void guard_enqueue(struct guard_device *device, struct guard *guard, struct bio *bio)
-{
-	blk_status_t status = BLK_STS_OK;
-	unsigned long place;
-	bool must_wait;
-
-	guard_io_of(bio)->guard = guard;
-	spin_lock_irq(&device->lock);
-	place = device->queued_cost;
-	must_wait = !is_near_turn(device, place);
-	if (READ_ONCE(guard->is_cut_off)) {
-		status = BLK_STS_TIMEOUT;
-	} else if (must_wait && bio->bi_opf & REQ_NOWAIT) {
-		status = BLK_STS_AGAIN;
-	} else {
-		device->queued_cost += cost_of(data_bytes(bio));
-		bio_list_add(&device->waiting, bio);
-		queue_work(device->wq, &device->submit_work);
-	}
-	spin_unlock_irq(&device->lock);
-	if (status)
-		origin_end(bio, status);
-	else if (must_wait)	/* the table outlasts its map function, even if the bio ends */
-		io_wait_event(device->turn,
-			      is_near_turn(device, place) || READ_ONCE(guard->is_cut_off));
-}
-
-static void waiting_take(struct guard_device *device, struct bio_list *failed)
-{
-	struct bio_list kept = BIO_EMPTY_LIST;
-	struct bio *bio;
-
-	while ((bio = bio_list_peek(&device->waiting))) {
-		if (guard_io_of(bio)->guard->is_cut_off)
-			bio_list_add(failed, waiting_pop(device));
-		else
-			bio_list_add(&kept, bio_list_pop(&device->waiting));
-	}
-	device->waiting = kept;
-}
+/* ---- abandoning ---- */
 
 static void submitted_take(struct guard_device *device, struct bio_list *failed)
 {
@@ -338,11 +271,11 @@ void guard_release(struct guard_device *device)
 	struct bio *bio;
 
 	spin_lock_irq(&device->lock);
-	waiting_take(device, &failed);
+	guard_queue_take_cut_off(&device->queue, &failed);
 	if (device->is_held)
 		submitted_take(device, &failed);
 	spin_unlock_irq(&device->lock);
-	wake_up_all(&device->turn);
+	wake_up_all(&device->queue.turn);
 	while ((bio = bio_list_pop(&failed)))
-		origin_end(bio, BLK_STS_TIMEOUT);
+		guard_origin_end(bio, BLK_STS_TIMEOUT);
 }

@@ -145,7 +145,7 @@ static int guard_map(struct dm_target *ti, struct bio *bio)
 	}
 	/* After a refused discard, device-mapper looks at this device's limits. */
 	bio_set_dev(bio, guard->stripe[nr].dev->bdev);
-	guard_enqueue(guard->stripe[nr].device, guard, bio);
+	guard_enqueue(guard, &guard->stripe[nr], bio);
 	return DM_MAPIO_SUBMITTED;
 }
 
