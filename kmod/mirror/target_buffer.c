@@ -6,6 +6,9 @@
  * copy takes free pages, up to a limit. Beyond that, a write is cut to the size of its mirror's
  * reserve, and waits for it in a queue. A shared reserve would let a hung mirror block the others.
  *
+ * Writes from the page cache are copied too. A bio does not show that its pages are stable: it may
+ * be a direct write from a mapped file, or hold a pinned page or a metadata buffer that changes.
+ *
  * Except in the reserve, a copy never changes. The guards of all legs can therefore take references
  * to its pages, instead of each making a copy of its own.
  */
@@ -133,6 +136,9 @@ bool cmk_buffer_copy(struct target_io *io)
 {
 	struct target *target = io->target;
 
+	/* It comes from a mirror above, as during the move of a leg. */
+	if (cmk_buffer_is_sealed(io->bio))
+		return true;
 	if (!READ_ONCE(target->copies_buffers)) {
 		/* Guards can also make their own, so this leaves room for necessary copies. */
 		if (READ_ONCE(target->is_guarded) && is_within(target, 2UL * RAM_SHARE))
@@ -192,6 +198,7 @@ void cmk_buffer_limit_exit(void)
 
 int cmk_buffers_init(struct target *target)
 {
+	target->copies_buffers = true;
 	INIT_DELAYED_WORK(&target->starved.work, starved_work);
 	target->reserve = buffer_alloc(RESERVE_BYTES, GFP_KERNEL);
 	if (!target->reserve)

@@ -46,7 +46,7 @@ struct vg_policy vg_policy_of(const char *const *tags)
 	return policy;
 }
 
-bool vg_policy_copies_buffers(struct vg_policy policy, const char *const *tags)
+bool vg_policy_copies_buffers(const char *const *tags)
 {
 	for (; *tags; tags++) {
 		if (!strcmp(*tags, POLICY_TAG_COPY "yes"))
@@ -54,5 +54,5 @@ bool vg_policy_copies_buffers(struct vg_policy policy, const char *const *tags)
 		if (!strcmp(*tags, POLICY_TAG_COPY "no"))
 			return false;
 	}
-	return policy.mirrors;
+	return true;
 }

@@ -47,8 +47,8 @@ void vg_policy_add_tag(struct vg_policy *policy, const char *tag);
 /* @tags ends with NULL. */
 struct vg_policy vg_policy_of(const char *const *tags);
 
-/* Are writes copied? The first such tag in @tags decides, and otherwise the mirror @policy. */
-bool vg_policy_copies_buffers(struct vg_policy policy, const char *const *tags);
+/* Are writes copied? They are, unless the first such tag in @tags says no. */
+bool vg_policy_copies_buffers(const char *const *tags);
 
 /* The default of -m for the snapshot of a mirror. */
 static inline uint32_t vg_policy_snapshot_mirrors(struct vg_policy policy)

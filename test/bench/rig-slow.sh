@@ -20,8 +20,8 @@ vg_of_three
 on 1 'vgextend -qq vg /dev/sda /dev/sdb && pvchange -qq --addtag near /dev/ubdb'
 on 1 "mkdir -p /etc/cmirror && echo 'preferred_pv_tag = \"near\"' >> /etc/cmirror/cmirror.conf"
 ours data "$size_mib" /dev/sda /dev/sdb
-ours copied "$area_mib" --addtag cmirror_copy_buffers=yes /dev/sda /dev/sdb
-wait_for 30 "copied buffers" on 1 grep -q copy_buffers=1 /proc/cmirror
+ours uncopied "$area_mib" --addtag cmirror_copy_buffers=no /dev/sda /dev/sdb
+wait_for 30 "the tag" on 1 grep -q copy_buffers=0 /proc/cmirror
 ours sites "$area_mib" /dev/sda /dev/ubdb
 on 1 "dmsetup create sick --table '0 $(((area_mib + 16) * 2048)) delay /dev/ubdd 8192 20' &&
 	vgextend -qq vg /dev/mapper/sick"

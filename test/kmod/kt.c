@@ -263,7 +263,7 @@ int kt_create(struct kt *kt, bool is_core)
 {
 	int r = table_load(kt, "create", is_core);
 
-	return r || !getenv("KT_COPY") ? r : kt_sh(kt, "dmsetup message kt 0 copy_buffers 1");
+	return r || !getenv("KT_UNCOPIED") ? r : kt_sh(kt, "dmsetup message kt 0 copy_buffers 0");
 }
 
 int kt_reload(struct kt *kt, bool is_core)

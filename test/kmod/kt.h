@@ -95,7 +95,7 @@ const char *kt_type(void);
 /* Sets a parameter of the module; dies when it cannot. */
 void kt_parameter(struct kt *kt, const char *name, unsigned int value);
 
-/* dmsetup create kt, suspended or not; remove; 0 when it worked. $KT_COPY: with copy_buffers. */
+/* dmsetup create kt, suspended or not; remove; 0 when it worked. $KT_UNCOPIED: copy_buffers 0. */
 int kt_create(struct kt *kt, bool is_core);
 int kt_remove(struct kt *kt);
 int kt_dmsetup(struct kt *kt, const char *a, const char *b, const char *c);

@@ -133,11 +133,7 @@ static bool survives_changing_buffer(struct kt *kt)
 
 static void test_copied_buffers(struct kt *kt)
 {
-	OK(!survives_changing_buffer(kt), "without a copy, the legs differ");
-	OK(kt_sh(kt, "dmsetup message kt 0 copy_buffers 2") > 0, "a wrong value is refused");
-	IS_INT(kt_sh(kt, "dmsetup message kt 0 copy_buffers 1"), 0, "buffers are copied");
-	IS_INT(kt_reload(kt, false), 0, "also by the next table");
-	OK(survives_changing_buffer(kt), "the legs are equal");
+	OK(survives_changing_buffer(kt), "the legs are equal after the first write of a mirror");
 	OK(!transfer(kt, true, 512, 0) && both_legs_have(buffer + 512), "across page boundaries");
 	IS_INT(kt_sh(kt, "head -c 3000k /dev/urandom > /tmp/kt && "
 		     "dd if=/tmp/kt of=" MIRROR " bs=3000k oflag=direct && "
@@ -149,7 +145,10 @@ static void test_copied_buffers(struct kt *kt)
 		     "sleep 2; dmsetup resume kt-LEG1; wait; "
 		     "dd if=$KT_LEG1 bs=4M count=1 iflag=direct | cmp - /tmp/kt"), 0,
 	       "writes beyond the mirror's share of the memory go through its reserve");
+	OK(kt_sh(kt, "dmsetup message kt 0 copy_buffers 2") > 0, "a wrong value is refused");
 	IS_INT(kt_sh(kt, "dmsetup message kt 0 copy_buffers 0"), 0, "copying ends");
+	IS_INT(kt_reload(kt, false), 0, "also for the next table");
+	OK(!survives_changing_buffer(kt), "without a copy, the legs differ");
 }
 
 /* The kernels on which the target must not offer it; see kmod/compat/block.h. */
@@ -254,9 +253,9 @@ int main(void)
 		IS_INT(kt_create(&kt, false), 0, "log format %d", format);
 		IS_INT(kt_sh(&kt, "grep -x 1 /sys/dev/block/$(dmsetup info -c --noheadings "
 			     "-o major,minor kt)/queue/stable_writes"), 0, "has stable writes");
+		test_copied_buffers(&kt);
 		test_rejected_write(&kt, EILSEQ);
 		test_invalid(&kt);
-		test_copied_buffers(&kt);
 		test_nowait(&kt, true);
 		test_nowait(&kt, false);
 		test_nowait_stays(&kt);

@@ -84,7 +84,7 @@ int main(void)
 	if (writes == MAP_FAILED || kt_create(&kt, false))
 		kt_die("the mirror", "cannot be created");
 	round_run(&kt, writes);
-	IS_INT(kt_sh(&kt, "dmsetup message kt 0 copy_buffers 1"), 0, "buffers are copied");
+	IS_INT(kt_sh(&kt, "dmsetup message kt 0 copy_buffers 0"), 0, "copying ends");
 	round_run(&kt, writes);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	for (int i = 0; i < 2; i++)

@@ -133,6 +133,7 @@ int main(void)
 	kt_asked_reset(&kt);
 	test_common_stall(&kt);
 	test_large_io(&kt);
+	IS_INT(kt_sh(&kt, "dmsetup message kt 0 copy_buffers 0"), 0, "only guards need a copy");
 	test_abandon(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	kt_guards_remove(&kt, 0);

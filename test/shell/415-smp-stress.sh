@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# 414 on four processors with preemption, lockdep and KASAN.
+# 413 on four processors with preemption, lockdep and KASAN.
 # long
 # subjects: module
 # rig: --kernel kasan
-exec bash /src/test/shell/414-copied-stress.sh
+exec bash /src/test/shell/413-degraded-stress.sh

@@ -12,7 +12,7 @@ hung=12 size_sect=8192
 mirror_add() { # mirror_add NUMBER SECOND_LEG
 	local at=$((($1 + 1) * size_sect))
 	on 1 "dmsetup create m$1 --table '0 $size_sect cmirror cmirror-core 3 log-$1 2048 nosync \
-		2 /dev/ubda $at $2 $at 1 handle_errors' && dmsetup message m$1 0 copy_buffers 1"
+		2 /dev/ubda $at $2 $at 1 handle_errors'"
 }
 memory_kib() { on 1 cat /proc/meminfo | awk -v key="$1:" '$1 == key { print $2 }'; }
 writers_block() { [ "$(on 1 ps -LC python3 -o stat= | grep -c D)" = $((4 * hung)) ]; }

@@ -41,7 +41,7 @@ static void json_print(const char *vg, const struct vg_survey *survey)
 		printf(", \"state\": \"%s\"}", policy_state_name(survey->lv[i].state));
 	}
 	printf("], \"copy_buffers\": %s, \"fence_after\": %u, \"io_deadline\": %u",
-	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "true" : "false",
+	       vg_policy_copies_buffers(survey->tag) ? "true" : "false",
 	       survey->policy.fence_after_s, survey->policy.io_deadline_s);
 	printf(", \"snapshot_mirrors\": %s}\n",
 	       vg_policy_snapshot_mirrors(survey->policy) ? "true" : "false");
@@ -84,7 +84,7 @@ static void text_print(const struct screen *screen, const char *vg, const struct
 		puts("Snapshot mirrors:   no");
 	printf("Activation:         %s\n", activation_name(survey->policy));
 	printf("Copy buffers:       %s\n",
-	       vg_policy_copies_buffers(survey->policy, survey->tag) ? "yes" : "no");
+	       vg_policy_copies_buffers(survey->tag) ? "yes" : "no");
 	if (survey->policy.fence_after_s)
 		printf("Fence after:        %u s without storage\n", survey->policy.fence_after_s);
 	if (survey->policy.io_deadline_s)

@@ -183,7 +183,7 @@ static void rollback_notice(const struct mir *mir)
 static void copying_update(struct listing_pass *pass, const struct model_lv *lv,
 			   const struct mir *mir)
 {
-	bool copies = vg_policy_copies_buffers(vg_policy_of(mir_vg_tags(mir)), mir->tag);
+	bool copies = vg_policy_copies_buffers(mir->tag);
 	struct mir_dev dev = { major(lv->data_dev), minor(lv->data_dev) };
 	struct target_status status;
 

@@ -20,7 +20,7 @@ static void domains_send(const struct mir *mir)
 
 void work_read_policy_apply(const struct mir *mir)
 {
-	bool copies = vg_policy_copies_buffers(vg_policy_of(mir_vg_tags(mir)), mir->tag);
+	bool copies = vg_policy_copies_buffers(mir->tag);
 	struct target_status status;
 	struct cm_errmsg err;
 	struct conf conf;
