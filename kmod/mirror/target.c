@@ -131,6 +131,7 @@ static int workers_create(struct target *target)
 	INIT_WORK(&target->event_work, event_work);
 	cmk_throttle_init(&target->throttle);
 	cmk_writes_init(target);
+	cmk_discards_init(target);
 	cmk_reads_init(target);
 	cmk_stable_init(target);
 	cmk_degraded_init(target);
@@ -138,7 +139,8 @@ static int workers_create(struct target *target)
 	INIT_WORK(&target->suspect_work, cmk_probe_work);
 	mutex_init(&target->probe_mutex);
 	target->probe_page = alloc_page(GFP_KERNEL);
-	if (!target->probe_page || cmk_buffers_init(target))
+	target->discard_page = alloc_page(GFP_KERNEL);
+	if (!target->probe_page || !target->discard_page || cmk_buffers_init(target))
 		return -ENOMEM;
 	/* One per mirror, so that a leg that blocks cannot occupy the rescuer of other mirrors. */
 	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 0);
@@ -154,6 +156,8 @@ static void target_free(struct target *target)
 		destroy_workqueue(target->wq);
 	if (target->probe_page)
 		__free_page(target->probe_page);
+	if (target->discard_page)
+		__free_page(target->discard_page);
 	cmk_buffers_exit(target);
 	cmk_table_release(target);
 	kfree(target);
@@ -264,6 +268,7 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	io->reached_legs = 0;
 	io->unprobed_legs = 0;
 	io->tries = 0;
+	io->is_started_discard = false;
 	io->was_read_ahead = bio->bi_opf & REQ_RAHEAD;
 	io->writer = current->pid;
 	io->is_from_server = csnap_current_is_server();
@@ -284,6 +289,8 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 		cmk_map_read(io);
 	else if (bio_has_data(bio))
 		data_write_map(io);
+	else if (bio_op(bio) == REQ_OP_DISCARD)
+		cmk_queue_add(io, &io->target->discarding);
 	else
 		cmk_map_write(io);
 	return DM_MAPIO_SUBMITTED;
@@ -368,7 +375,7 @@ static struct target_type registered_type = {
 	.status = cmk_target_status,
 	.message = cmk_target_message,
 	.iterate_devices = target_iterate_devices,
-	/* The legs read a page at different times, so it must not change during writeback. */
+	/* Without copy_buffers, the legs read a page at different times during writeback. */
 	.io_hints = cmk_stable_writes_hint,
 };
 

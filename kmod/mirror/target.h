@@ -5,7 +5,8 @@
  *	target.c	what device-mapper calls
  *	target_table.c	parsing the table line
  *	target_write.c	writes, flushes and discards
- *	target_discard.c	which parts of a discard reach the legs
+ *	target_discard.c	which parts of a discard reach the legs, and when
+ *	target_zeroing.c	zeroing the data that a leg has kept after a discard
  *	target_buffer.c	the target's own copy of a write's data
  *	target_read.c	read balancing and retries
  *	target_stable.c	reads that wait until the legs are equal
@@ -37,6 +38,7 @@
 #define WRITE_SECT_MAX		8192	/* of a write with data, which may have to be copied */
 #define TARGET_LEGS_MAX		COPIER_LEGS_MAX
 #define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
+#define DISCARD_UNIT_NONE	U32_MAX
 #define TARGET_PRIMARY		0	/* log format 1: the leg that is right where legs differ */
 
 /*
@@ -97,6 +99,8 @@ struct target_leg {
 	struct sector_range bad[TARGET_BAD_RANGES];	/* unreadable here, read elsewhere */
 	u32 suspect_count;		/* also read without the lock */
 	struct sector_range suspect[TARGET_BAD_RANGES];	/* failed reads, not yet probed */
+	/* Sectors: it zeroes aligned discards of this size. 0 = not tested. Needs no lock. */
+	u32 discard_unit;
 
 	/* Hints for read balancing; no lock. */
 	enum read_policy policy;
@@ -166,6 +170,10 @@ struct target {
 	struct target_queue held;	/* writes that wait for a resync, the cluster or a table */
 	struct target_queue rewriting;	/* writes that a leg may accept in another form */
 	struct target_queue starved;	/* writes that have found no memory for their copy */
+	struct target_queue discarding;	/* discards that have not started */
+	struct target_queue discarded;	/* discards whose result on the legs is to be checked */
+	u32 started_discards;
+	struct page *discard_page;	/* belongs to the work of `discarded` */
 	struct percpu_counter copied_pages;
 	struct write_buffer *reserve;
 	unsigned long reserve_is_taken;	/* a bit lock */
@@ -211,6 +219,7 @@ struct target_io {
 	u32 reached_legs;		/* that have the write, or have it in flight */
 	bool fails_fast, is_from_server;	/* csnap_mirror.h */
 	bool was_read_ahead;		/* a retry has lost that flag */
+	bool is_started_discard;
 	u8 read_leg;
 	u8 unprobed_legs;		/* of a read's failed_legs: they may be dead */
 	u8 tries;			/* that ended in a bad range on every leg */
@@ -248,12 +257,10 @@ void cmk_table_release(struct target *target);
 /* ---- target_write.c, target_read.c ---- */
 void cmk_writes_init(struct target *target);
 void cmk_map_write(struct target_io *io);
-/* May shorten the discard. Returns false if that part is to be ignored. */
-bool cmk_discard_accept(struct target_io *io);
-/* Sleeps. Returns the dead legs, whose error counts as that of a write. */
-u32 cmk_discard_retry(struct target_io *io);
 /* For a write that has started: send it to the legs that it has not reached, or end it. */
 void cmk_write_submit(struct target_io *io);
+/* When no clone is in flight: ends the write, unless a leg has failed or missed it. */
+void cmk_write_finish(struct target_io *io);
 void cmk_write_complete(struct target_io *io, blk_status_t status);
 /* Ask this before looking at the out-of-sync bits. */
 bool cmk_may_balance(const struct cmk_log *log);
@@ -261,6 +268,18 @@ void cmk_reads_init(struct target *target);
 void cmk_map_read(struct target_io *io);
 /* Sleeps. If the read has failed on every leg, tries it in pieces. True if that has ended it. */
 bool cmk_read_salvage(struct target_io *io);
+
+/* ---- target_discard.c ---- */
+void cmk_discards_init(struct target *target);
+/* May shorten the discard. Returns false if that part is to be ignored. */
+bool cmk_discard_accept(struct target_io *io);
+void cmk_discard_leave(struct target *target);	/* any context; a started one ends */
+
+/* ---- target_zeroing.c ---- */
+/* Is a large discard on these legs checked with a few reads? */
+bool cmk_zeroing_is_quick(const struct target *target, unsigned long legs);
+/* Sleeps. Makes the range of a discard read as zeros on a leg, which may have refused it. */
+blk_status_t cmk_zeroing_run(struct target_io *io, struct target_leg *leg, bool was_refused);
 
 /* ---- target_registry.c ---- */
 void cmk_registry_add(struct target *target, dev_t dev);
@@ -288,8 +307,8 @@ void cmk_buffers_exit(struct target *target);
 /* Takes copies_buffers from the table that this one is going to replace. */
 void cmk_buffers_inherit(struct target *target);
 /*
- * While mapping: copies the data if the policy or guards call for that. False: the write may have
- * been shortened, and belongs in the queue `starved`.
+ * While mapping: copies the data, unless that is turned off. False: the write may have been
+ * shortened, and belongs in the queue `starved`.
  */
 bool cmk_buffer_copy(struct target_io *io);
 /* Whether the data of @bio is such a copy, which keeps its content while a page is referenced. */
@@ -413,6 +432,8 @@ static inline void target_io_end(struct target_io *io, blk_status_t status)
 {
 	if (io->buffer)
 		cmk_buffer_release(io);
+	if (unlikely(io->is_started_discard))
+		cmk_discard_leave(io->target);
 	cmk_throttle_leave(&io->target->throttle, io->bucket);
 	if (unlikely(io->is_from_server) && status == BLK_STS_IOERR)
 		status = BLK_STS_TRANSPORT;

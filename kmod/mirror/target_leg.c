@@ -139,6 +139,7 @@ void cmk_legs_note_states(struct target *target)
 		/* The outage may have caused them. A later read finds the real ones again. */
 		leg->bad_count = 0;
 		leg->has_lost_range = false;
+		WRITE_ONCE(leg->discard_unit, 0);
 		cmk_latency_reset(&leg->latency);
 		cmk_latency_reset(&leg->write_latency);
 		WRITE_ONCE(leg->state, LEG_OK);

@@ -62,7 +62,7 @@ static void write_failed(struct target_io *io)
 		cmk_queue_add(io, &io->target->held);
 }
 
-static void write_finish(struct target_io *io)
+void cmk_write_finish(struct target_io *io)
 {
 	if (likely(!io->failed_legs && !target_io_missing(io)))
 		cmk_write_complete(io, BLK_STS_OK);
@@ -92,12 +92,14 @@ static void write_end(struct bio *clone)
 		return;
 	if (likely(!io->failed_legs && bio_op(io->bio) == REQ_OP_WRITE))
 		cmk_latency_write_end(io);
-	if (unlikely(io->failed_legs) &&
-	    (bio_op(io->bio) == REQ_OP_WRITE_ZEROES || bio_op(io->bio) == REQ_OP_DISCARD ||
-	     legs_rejecting_buffer(io) || cmk_legs_would_block(io)))
+	if (unlikely(bio_op(io->bio) == REQ_OP_DISCARD))
+		cmk_queue_add(io, &io->target->discarded);
+	else if (unlikely(io->failed_legs) &&
+		 (bio_op(io->bio) == REQ_OP_WRITE_ZEROES ||
+		  legs_rejecting_buffer(io) || cmk_legs_would_block(io)))
 		cmk_queue_add(io, &io->target->rewriting);
 	else
-		write_finish(io);
+		cmk_write_finish(io);
 }
 
 /* Sends the write to @legs, even if they have had it. The errors of other legs stand. */
@@ -110,7 +112,7 @@ static void legs_write(struct target_io *io, u32 legs)
 	io->sent_jiffies = jiffies;
 	atomic_set(&io->pending, (int)hweight32(legs));
 	if (unlikely(!legs))
-		write_finish(io);
+		cmk_write_finish(io);
 	for (; legs; legs &= legs - 1)
 		cmk_leg_submit(io, __ffs(legs), write_end);
 }
@@ -166,11 +168,8 @@ static void rewriting_work(struct work_struct *work)
 				bio_list_add(&starved, bio);
 			continue;
 		}
-		if (bio_op(bio) == REQ_OP_DISCARD)
-			io->failed_legs = cmk_discard_retry(io);
-		else
-			zeroes_write(io);
-		write_finish(io);
+		zeroes_write(io);
+		cmk_write_finish(io);
 	}
 	cmk_queue_put_back(target, &target->rewriting, &starved);
 }
