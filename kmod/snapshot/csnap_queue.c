@@ -2,18 +2,28 @@
 /*
  * csnap_queue.c - holds the I/O of dm-snapshot while its store fails. It acts like a multipath map
  * with one path, but no setting of the host can make it stop queueing.
+ *
+ * It also holds writes to a reserve at the end of the store, until a larger table replaces this
+ * one. dm-snapshot allocates only so far ahead of its copies, so the store cannot overflow
+ * meanwhile. A message or the time limit opens the reserve.
  */
 #include <linux/module.h>
 #include <linux/slab.h>
 
 #include "snapshot/csnap.h"
 
+#define WAIT_MAX_S 86400
+
 struct queue {
 	struct dm_target *ti;
 	struct dm_dev *dev;
+	sector_t reserve_sect;
+	unsigned int wait_s;
+	struct delayed_work expiry;
 	spinlock_t lock;	/* for the rest */
 	struct bio_list held;
 	bool has_failed, is_queueing;
+	bool is_reserve_open, is_full;	/* @is_full: a write to the reserve is held */
 };
 
 struct queue_bio {
@@ -21,28 +31,39 @@ struct queue_bio {
 	struct bio clone;
 };
 
-/* Holds or ends @bio, and returns true, if the device has failed. Any context. */
+static bool needs_reserve(const struct queue *queue, struct bio *bio)
+{
+	return !queue->is_reserve_open && bio_op(bio) == REQ_OP_WRITE &&
+	       bio_end_sector(bio) > queue->ti->len - queue->reserve_sect;
+}
+
+/* Holds or ends @bio, and returns true, if the device has failed or is full. Any context. */
 static bool bio_is_diverted(struct queue *queue, struct bio *bio, bool fails_now)
 {
 	blk_status_t status = BLK_STS_OK;
 	unsigned long flags;
-	bool has_failed;
+	bool is_diverted;
 
 	spin_lock_irqsave(&queue->lock, flags);
 	queue->has_failed |= fails_now;
-	has_failed = queue->has_failed;
-	if (has_failed && !queue->is_queueing)
+	is_diverted = queue->has_failed || needs_reserve(queue, bio);
+	if (queue->has_failed && !queue->is_queueing) {
 		status = BLK_STS_IOERR;
-	else if (has_failed && dm_noflush_suspending(queue->ti))
+	} else if (is_diverted && dm_noflush_suspending(queue->ti)) {
 		status = BLK_STS_DM_REQUEUE;
-	else if (has_failed)
+	} else if (is_diverted) {
 		bio_list_add(&queue->held, bio);
+		if (!queue->has_failed && !queue->is_full) {
+			queue->is_full = true;
+			mod_delayed_work(system_long_wq, &queue->expiry, queue->wait_s * HZ);
+		}
+	}
 	spin_unlock_irqrestore(&queue->lock, flags);
 	if (status) {
 		bio->bi_status = status;
 		bio_endio(bio);
 	}
-	return has_failed;
+	return is_diverted;
 }
 
 static void clone_end(struct bio *clone)
@@ -98,6 +119,23 @@ static void held_remap(struct dm_target *ti)
 		queue_map(ti, bio);
 }
 
+static void reserve_open(struct queue *queue)
+{
+	spin_lock_irq(&queue->lock);
+	queue->is_reserve_open = true;
+	queue->is_full = false;
+	spin_unlock_irq(&queue->lock);
+	held_remap(queue->ti);
+}
+
+static void reserve_expire(struct work_struct *work)
+{
+	struct queue *queue = container_of(to_delayed_work(work), struct queue, expiry);
+
+	if (READ_ONCE(queue->is_full))
+		reserve_open(queue);
+}
+
 /* The snapshot stays valid as long as no write is lost. */
 static int reads_fail(struct queue *queue)
 {
@@ -127,6 +165,10 @@ static int queue_message(struct dm_target *ti, unsigned int argc, char **argv, c
 
 	if (argc == 1 && !strcmp(argv[0], "fail_reads"))
 		return reads_fail(queue);
+	if (argc == 1 && !strcmp(argv[0], "open_reserve")) {
+		reserve_open(queue);
+		return 0;
+	}
 	spin_lock_irq(&queue->lock);
 	if (argc == 2 && !strcmp(argv[0], "reinstate_path"))
 		queue->has_failed = false;
@@ -134,6 +176,8 @@ static int queue_message(struct dm_target *ti, unsigned int argc, char **argv, c
 		queue->is_queueing = true;
 	else if (argc == 1 && !strcmp(argv[0], "fail_if_no_path"))
 		queue->is_queueing = false;
+	else if (argc == 1 && !strcmp(argv[0], "close_reserve"))
+		queue->is_reserve_open = false;
 	else
 		r = -EINVAL;
 	spin_unlock_irq(&queue->lock);
@@ -149,8 +193,11 @@ static void queue_status(struct dm_target *ti, status_type_t type, unsigned int 
 
 	spin_lock_irq(&queue->lock);
 	if (type == STATUSTYPE_INFO)
-		scnprintf(result, maxlen, "%s %s", queue->has_failed ? "failed" : "active",
-			  queue->is_queueing ? "queue" : "error");
+		scnprintf(result, maxlen, "%s %s%s", queue->has_failed ? "failed" : "active",
+			  queue->is_queueing ? "queue" : "error", queue->is_full ? " full" : "");
+	else if (type == STATUSTYPE_TABLE && queue->reserve_sect)
+		scnprintf(result, maxlen, "%s %llu %u", queue->dev->name,
+			  (unsigned long long)queue->reserve_sect, queue->wait_s);
 	else
 		strscpy(result, type == STATUSTYPE_TABLE ? queue->dev->name : "", maxlen);
 	spin_unlock_irq(&queue->lock);
@@ -158,11 +205,17 @@ static void queue_status(struct dm_target *ti, status_type_t type, unsigned int 
 
 static int queue_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 {
+	unsigned long long reserve_sect = 0;
+	unsigned int wait_s = 0;
 	struct queue *queue;
 	int r;
 
-	ti->error = "Expected <device>";
-	if (argc != 1)
+	ti->error = "Expected <device> [<reserve> <seconds>]";
+	if (argc != 1 && (argc != 3 || kstrtoull(argv[1], 10, &reserve_sect) ||
+			  kstrtouint(argv[2], 10, &wait_s)))
+		return -EINVAL;
+	ti->error = "The reserve or its time limit is too large";
+	if (reserve_sect > ti->len || wait_s > WAIT_MAX_S)
 		return -EINVAL;
 	ti->error = "Cannot open the device";
 	queue = kzalloc(sizeof(*queue), GFP_KERNEL);
@@ -172,6 +225,9 @@ static int queue_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		return r;
 	}
 	queue->ti = ti;
+	queue->reserve_sect = reserve_sect;
+	queue->wait_s = wait_s;
+	INIT_DELAYED_WORK(&queue->expiry, reserve_expire);
 	queue->is_queueing = true;
 	spin_lock_init(&queue->lock);
 	ti->private = queue;
@@ -185,6 +241,7 @@ static void queue_dtr(struct dm_target *ti)
 {
 	struct queue *queue = ti->private;
 
+	cancel_delayed_work_sync(&queue->expiry);
 	dm_put_device(ti, queue->dev);
 	kfree(queue);
 }
@@ -198,7 +255,7 @@ static int queue_iterate_devices(struct dm_target *ti, iterate_devices_callout_f
 
 struct target_type csnap_queue_type = {
 	.name = "csnap-queue",
-	.version = { 1, 0, 0 },
+	.version = { 1, 1, 0 },
 	.features = DM_TARGET_SINGLETON,
 	.module = THIS_MODULE,
 	.ctr = queue_ctr,

@@ -68,6 +68,7 @@ static void state_read(struct local_store *store)
 	    !multipath_read(queue.kernel_name, &path) && dmdev_status(uuid, status)) {
 		path.has_path = !strstr(status, "failed");
 		path.queues = strstr(status, "queue");
+		store->is_full = strstr(status, "full");
 	}
 	if (!target_read(store->dm_uuid, queue.dev, store))
 		store->is_merging = target_read(store->origin_uuid, queue.dev, store);

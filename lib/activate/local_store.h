@@ -20,6 +20,7 @@ struct local_store {
 	uint64_t size_sect;
 	bool is_merging;
 	bool is_held;		/* it has failed, and its I/O is queued */
+	bool is_full;		/* writes wait for an extension */
 	bool is_invalid;	/* final only with the status, like the rest */
 	bool has_merge_failed;
 	uint64_t store_sect, used_sect, metadata_sect;

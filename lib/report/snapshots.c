@@ -115,8 +115,9 @@ void report_snapshot_fill_local(struct report_snapshot *snapshot, const struct l
 		snapshot->health = SNAPSHOT_HEALTH_STORE_FAILED;
 		problem = store->has_merge_failed ? "its merge has stopped until a new activation" :
 			  store->is_merging ? "its merge waits for the store" : "its store fails";
-	} else if (report_snapshot_fill_level(snapshot)) {
+	} else if (store->is_full || report_snapshot_fill_level(snapshot)) {
 		snapshot->health = SNAPSHOT_HEALTH_FILLING;
+		problem = store->is_full ? "its store is nearly full" : "";
 	}
 	report_text(snapshot->problem, sizeof(snapshot->problem), problem);
 }

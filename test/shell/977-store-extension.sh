@@ -5,33 +5,13 @@
 # long
 # subjects: snapshots
 # rig: pair-arrays --module all --size 640M --mem 640M --script-time 900
-. "$RIG_SRC/test/shell/lib/stores.sh"
-. "$RIG_SRC/test/shell/lib/release.sh"
+. "$RIG_SRC/test/shell/lib/extension.sh"
 
 count=${CM_SNAPSHOTS:-16}
 
-extension_set() { # extension_set THRESHOLD
-	on_all "cp /tmp/lvmlocal.conf /etc/lvm
-		echo activation/snapshot_autoextend_threshold=$1 >> /etc/lvm/lvmlocal.conf"
-}
-lost() { on 1 lvs --noheadings -o lv_name -S 'lv_attr=~^....I' vg 2> /dev/null | xargs; }
-overwrite_command() { # overwrite_command FIRST_MIB COUNT
-	echo "dd if=/dev/zero of=/dev/vg/data bs=1M seek=$1 count=$2 oflag=direct status=none"
-}
-logged() { grep -q "$1" "$RIG_DIR"/log/syslog-?; }
 snapshots_take() { on 1 "for s in $*; do lvcreate -qq -s -L 4M -n \$s vg/data || exit; done"; }
-# snapshots_end NAME...: they are intact. Afterwards the origin is as at first.
-snapshots_end() {
-	local name
-	same "$(lost)" '' "the lost snapshots"
-	for name; do word_check "vg/$name" old 20; done
-	on 1 lvremove -qq -y -S origin=data vg
-	word_fill data old 20
-}
 
-arrays_vg a b
-on_all cp /etc/lvm/lvmlocal.conf /tmp
-extension_set 70
+extension_begin
 on 1 'cmirrorctl policy vg --mirrors 1 --io-deadline 30 && lvcreate -qq -y -L 20M -n data vg'
 word_fill data old 20
 
@@ -41,7 +21,7 @@ mapfile -t days < <(seq -f day%g "$count")
 snapshots_take "${days[@]}"
 on 1 "time $(overwrite_command 0 20)"
 for name in "${days[@]}"; do store_is_on "$name" a b; done
-snapshots_end "${days[@]}"
+snapshots_end 20 "${days[@]}"
 on 1 lvchange -asy vg/data
 
 echo "== both nodes write while clvmd restarts"
@@ -54,7 +34,7 @@ cluster_up
 bg_wait first 100
 bg_wait second 100
 word_check vg/waits old 20 2
-snapshots_end waits
+snapshots_end 20 waits
 
 echo "== an array is away"
 snapshots_take degraded
@@ -63,7 +43,7 @@ on 2 "$(overwrite_command 0 20)"
 array_restore b
 all_healed
 store_is_on degraded a b
-snapshots_end degraded
+snapshots_end 20 degraded
 
 echo "== a store gives up its mirror only when the last extent of an array is gone"
 snapshots_take tight
@@ -80,7 +60,7 @@ on 1 lvremove -qq -y vg/tight
 on 1 'lvcreate -qq -s -m0 -L 4M -n doomed vg/data && lvextend -qq -l +100%FREE vg/filler'
 on 1 "$(overwrite_command 0 20)"
 same "$(lost)" doomed "the lost snapshots"
-logged 'vg/doomed is full, and its VG has no room'
+logged 'vg/doomed is not extended: its VG has no room'
 on 1 lvremove -qq -y vg/doomed vg/filler
 
 echo "== likewise with the extension off"
@@ -88,8 +68,6 @@ snapshots_take unwanted
 extension_set 100
 on 2 "$(overwrite_command 0 20)"
 same "$(lost)" unwanted "the lost snapshots"
-logged 'vg/unwanted is full, and lvm.conf turns its extension off'
+logged 'vg/unwanted is not extended: lvm.conf turns that off'
 
-on_all cp /tmp/lvmlocal.conf /etc/lvm
-lvs_remove
-arrays_remove
+extension_end

@@ -61,6 +61,10 @@ int local_store_record_invalid(const char *snapshot, struct cm_errmsg *err) CM_M
 int local_store_abort(const char *snapshot, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Fails it if it consists of reads only, which keeps the snapshot valid. */
 bool local_store_fail_reads(const char *snapshot);
+/* No extension will come: lets dm-snapshot use the end of the store. */
+void local_store_open_reserve(const char *snapshot);
+/* The same for all stores until @origin starts again, because dm-snapshot's I/O has to end. */
+void local_reserves_open(const char *origin);
 /* Restarts the timer with which the kernel may limit the queueing of multipath maps. */
 void local_store_keep_queueing(const char *snapshot);
 /* Retries it. -ENODEV while a PV is missing. */

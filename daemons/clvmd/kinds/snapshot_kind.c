@@ -156,6 +156,7 @@ static int local_origin_stop(const char *dm_uuid, const struct snapshot_list *li
 	struct local_store store;
 	int r = 0;
 
+	local_reserves_open(dm_uuid);
 	for (uint32_t i = 0; !r && i < list->count; i++)
 		if (local_store_read(CLVMD_LOCAL_STORES, list->dm_uuid[i], &store) &&
 		    store.is_merging && store.is_held)

@@ -5,25 +5,32 @@
  * On a store error, dm-snapshot fails the I/O of a merging origin, and drops any other snapshot
  * even if it cannot record that. It therefore reaches each store through VG-SNAPSHOT-que, which
  * queues failed I/O until the monitor has decided. Without the module, that is a multipath map.
+ * The module's queue also holds writes near the end of the store, until that has been extended.
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "daemons/clvmd/kinds/snapshot_driver.h"
+#include "daemons/clvmd/kinds/snapshot_stack.h"
 #include "daemons/clvmd/kinds/snapshot_store.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/local_store.h"
+#include "lib/daemon/conf.h"
 #include "lib/daemon/ctl.h"
-#include "lib/format/snap_store.h"
+#include "lib/format/snap_size.h"
 #include "lib/store/bdev.h"
 
 #define QUEUE_NAME	"que"
 #define MARK_TIMEOUT_S	120
 #define LINE_BYTES	128U
+/* dm-snapshot has 2048 copies in flight. A merge and concurrent writers can each add some. */
+#define RESERVE_CHUNKS	3072ULL
 
 int local_check_node(struct cm_errmsg *err)
 {
@@ -46,6 +53,32 @@ static struct data_device queue_of(const char *snapshot)
 static bool cannot_queue(const char *store)
 {
 	return dmdev_is_type(store, "mirror") && !dmdev_has_target(LOCAL_STORE_QUEUE_TARGET);
+}
+
+/* The header and the first metadata area are written while a table is loaded. */
+static uint64_t reserve_sect_of(const struct mir_snapshot *snapshot)
+{
+	uint64_t store_sect = snapshot->store.len_sect, start_sect = 2ULL * snapshot->chunk_sect;
+
+	if (store_sect <= start_sect || !dmdev_has_target_version(LOCAL_STORE_QUEUE_TARGET, 1, 1) ||
+	    store_sect >= snap_full_store_sect(snapshot->chunk_sect, snapshot->len_sect))
+		return 0;
+	return MIN(RESERVE_CHUNKS * snapshot->chunk_sect, store_sect - start_sect);
+}
+
+static void queue_line(const struct mir_snapshot *snapshot, const char *path, char *line)
+{
+	uint64_t reserve_sect = reserve_sect_of(snapshot);
+	struct cm_errmsg ignored;
+	struct conf conf;
+
+	conf_defaults(&conf);
+	(void)!conf_read(CM_CONF_FILE, &conf, &ignored);
+	if (reserve_sect)
+		(void)snprintf(line, DMDEV_PARAMS_BYTES, "%s %" PRIu64 " %u", path, reserve_sect,
+			       conf.snapshot_extend_wait_s);
+	else
+		(void)snprintf(line, DMDEV_PARAMS_BYTES, "%s", path);
 }
 
 /* A new table would reinstate a failed path, so it is loaded only if the store has changed. */
@@ -76,7 +109,7 @@ static int queue_start(const struct mir_snapshot *snapshot, uint32_t *cookie, st
 		(void)snprintf(line, sizeof(line), "%s 0", path);
 	} else if (dmdev_has_target(LOCAL_STORE_QUEUE_TARGET)) {
 		target.type = LOCAL_STORE_QUEUE_TARGET;
-		target.params = path;
+		queue_line(snapshot, path, line);
 	}
 	return info.exists ? dmdev_renew(queue.uuid, &target, 1, false, cookie, err) :
 			     dmdev_create(&create, &info.dev, err);
@@ -97,6 +130,38 @@ bool local_store_fail_reads(const char *snapshot)
 
 	return dmdev_has_target(LOCAL_STORE_QUEUE_TARGET) &&
 	       !dmdev_message(queue_of(snapshot).uuid, "fail_reads", &ignored);
+}
+
+static void reserve_message(const char *snapshot, const char *message)
+{
+	struct cm_errmsg ignored;
+
+	if (dmdev_has_target_version(LOCAL_STORE_QUEUE_TARGET, 1, 1))
+		(void)!dmdev_message(queue_of(snapshot).uuid, message, &ignored);
+}
+
+void local_store_open_reserve(const char *snapshot)
+{
+	reserve_message(snapshot, "open_reserve");
+}
+
+void local_reserves_open(const char *origin)
+{
+	struct snapshot_list list;
+
+	if (!stack_is_local(origin))
+		return;
+	stack_list(origin, &list);
+	for (uint32_t i = 0; i < list.count; i++)
+		local_store_open_reserve(list.dm_uuid[i]);
+}
+
+/* A merging store allocates nothing. */
+static void reserves_close(const struct stack *stack)
+{
+	for (uint32_t i = 0; i < stack->mir->snapshot_count; i++)
+		if (&stack->mir->snapshot[i] != stack->merging)
+			reserve_message(stack->mir->snapshot[i].dm_uuid, "close_reserve");
 }
 
 void local_store_keep_queueing(const char *snapshot)
@@ -258,6 +323,7 @@ static int merge_start(const struct stack *stack, struct cm_errmsg *err)
 
 	if (r)
 		return r;
+	local_reserves_open(stack->mir->dm_uuid);	/* the resume makes the first copies */
 	/* The kernel refuses a second table for a merge. */
 	if (local_store_read(CLVMD_LOCAL_STORES, stack->merging->dm_uuid, &store) &&
 	    store.is_merging)
@@ -277,7 +343,10 @@ static int origin_start(const struct stack *stack, struct cm_errmsg *err)
 		r = snapshot_start(stack, &mir->snapshot[i], err);
 	if (r)
 		return r;
-	return stack->merging ? merge_start(stack, err) : device_start(stack, NULL, &target, err);
+	if (stack->merging)
+		r = merge_start(stack, err);
+	reserves_close(stack);
+	return stack->merging ? r : device_start(stack, NULL, &target, err);
 }
 
 static int snapshot_update(const struct stack *stack, const struct mir_snapshot *snapshot,
@@ -299,9 +368,12 @@ static int snapshot_update(const struct stack *stack, const struct mir_snapshot 
 static int store_resize(const struct mir *store, uint32_t *cookie, struct cm_errmsg *err)
 {
 	const struct data_device device = data_device_for(store);
+	struct local_store running = { .size_sect = 0 };
 
+	(void)local_store_read(CLVMD_LOCAL_STORES, store->dm_uuid, &running);
 	return queue_start(&(struct mir_snapshot){
 		.dm_name = store->dm_name, .dm_uuid = store->dm_uuid,
+		.chunk_sect = store->chunk_sect, .len_sect = running.size_sect,
 		.store = { .dm_uuid = device.uuid, .len_sect = store->len_sect } }, cookie, err);
 }
 

@@ -128,6 +128,7 @@ int stack_origin_suspend(const struct work *w, struct cm_errmsg *err)
 {
 	int r;
 
+	local_reserves_open(w->dm_uuid);
 	stack_drain_alarm();
 	r = dmdev_suspend(w->dm_uuid, err);
 	if (!alarm(0) && r)

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "lib/daemon/csnapd_ctl.h"
@@ -148,8 +149,12 @@ static int overflow(const struct model_lv *store, const char *reason, struct cm_
 {
 	const struct store_usage *usage = &store->store.usage;
 
-	work_say("log snapshot %s/%s is full, and %s", store->vg->name, store->listing.name,
+	work_say("log snapshot %s/%s is not extended: %s", store->vg->name, store->listing.name,
 		 reason);
+	if (store->store.local_ms) {
+		local_store_open_reserve(store->dm_uuid);
+		return 0;
+	}
 	return csnapd_overflow(CSNAPD_SOCKET, store->dm_uuid + strlen("LVM-"),
 			       usage->store_sect / usage->chunk_sect, err);
 }
@@ -209,7 +214,7 @@ static int stores_overflow(const struct extension *e, struct cm_errmsg *err)
 
 	for (uint32_t i = 0; !r && i < e->count; i++)
 		if (e->store[i]->store.usage.is_full)
-			r = overflow(e->store[i], "lvm.conf turns its extension off", err);
+			r = overflow(e->store[i], "lvm.conf turns that off", err);
 	return r;
 }
 

@@ -169,7 +169,8 @@ static void status_tell(void *ctx, struct local_store *store)
 		.is_served_here = !store->is_invalid && !store->is_merging,
 		.is_invalid = store->is_invalid, .is_merged = local_store_is_merged(store),
 		.usage = { .chunk_sect = store->chunk_sect, .origin_sect = store->size_sect,
-			   .store_sect = store->store_sect, .used_sect = store->used_sect },
+			   .store_sect = store->store_sect, .used_sect = store->used_sect,
+			   .is_full = store->is_full && store->store_sect },
 	} });
 }
 

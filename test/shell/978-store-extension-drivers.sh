@@ -1,0 +1,47 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# Automatic extension also saves the snapshots that dm-snapshot runs, or that plain LVM would, and
+# those that fill up while a file system is being frozen.
+# long
+# subjects: snapshots
+# rig: single-arrays --module all --size 640M --script-time 600
+. "$RIG_SRC/test/shell/lib/extension.sh"
+
+runs_dm_snapshot() { on 1 test -e "/dev/mapper/vg-$1-que"; }
+
+extension_begin
+on 1 lvcreate -qq -y -aey -m1 -L 48M -n data vg
+word_fill data old 48
+
+echo "== without csnapd"
+daemon_stop 1 csnapd
+on 1 lvcreate -qq -s -m1 -L 16M -n mirrored vg/data
+on 1 lvcreate -qq -s -m0 -L 4M -n linear vg/data
+runs_dm_snapshot mirrored
+on 1 "$(overwrite_command 0 48)"
+snapshots_end 48 mirrored linear
+
+echo "== without csnapd, a store uses all its space if the extension is off"
+extension_set 100
+on 1 lvcreate -qq -s -m0 -L 16M -n fixed vg/data
+on 1 "$(overwrite_command 0 15)"
+logged 'vg/fixed is not extended'
+snapshots_end 48 fixed
+extension_set 70
+cluster_up
+
+echo "== a guest writes during a rollback"
+on 1 lvcreate -qq -s -L 52M -n older vg/data
+word_fill data bad 16
+on 1 lvcreate -qq -s -L 4M -n newer vg/data
+sum=$(on 1 'cksum < /dev/vg/newer')
+on 1 'lvconvert --merge --background vg/older && test -e /dev/mapper/vg-newer-que &&
+	'"$(overwrite_command 16 32)"
+wait_for 90 "the end of the merge" is_gone older
+same "$(on 1 'cksum < /dev/vg/newer')" "$sum" "the newer snapshot"
+word_check vg/data old 16
+snapshots_end 48
+
+#PLAIN
+
+extension_end
