@@ -11,6 +11,8 @@
 #define LV_SET_MAX 16U	/* changes with one commit */
 /* -ERESTART: another command got in between. Nothing has changed, so send the request again. */
 #define LV_CHANGE_E_REPEAT (-85)
+/* -EDQUOT: it has given way to the extension of a full snapshot. Send the request again later. */
+#define LV_CHANGE_E_FULL (-122)
 
 enum change_op {
 	CHANGE_OTHER,	/* an edit of the metadata, or a step of the LV's kind */

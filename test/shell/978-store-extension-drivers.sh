@@ -42,6 +42,14 @@ same "$(on 1 'cksum < /dev/vg/newer')" "$sum" "the newer snapshot"
 word_check vg/data old 16
 snapshots_end 48
 
-#PLAIN
+echo "== the freeze for a new snapshot fills an older one"
+on 1 'mkfs.ext4 -qF -E nodiscard /dev/vg/data && mount /dev/vg/data /mnt'
+on 1 lvcreate -qq -s -L 4M -n first vg/data
+sum=$(on 1 'cksum < /dev/vg/first')
+on 1 'head -c 10M /dev/urandom > /mnt/file && lvcreate -qq -s -L 4M -n second vg/data'
+logged 'cannot freeze.*wait for the extension'
+same "$(on 1 'cksum < /dev/vg/first')" "$sum" "the older snapshot"
+on 1 'debugfs -R "cat file" /dev/vg/second | cmp - /mnt/file && umount /mnt'
+snapshots_end 48
 
 extension_end

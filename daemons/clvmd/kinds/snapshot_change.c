@@ -169,6 +169,9 @@ static int prepare(struct transaction *t, struct cm_errmsg *err)
 		return -EBUSY;
 	}
 	r = driver_check(t, err);
+	/* A freeze waits for the origin's writes, and so does dm-snapshot when it is reloaded. */
+	if (!r && (action->type == ACTION_CREATE || action->type == ACTION_UPDATE))
+		r = stack_check_room(w->dm_uuid, err);
 	if (!r && action->type == ACTION_CREATE)
 		fs_freeze_prepare(w->dm_uuid);
 	if (!r && (action->type == ACTION_REMOVE || action->type == ACTION_TRIM))
@@ -415,4 +418,5 @@ static int finish(struct transaction *t, struct cm_errmsg *err)
 const struct change_ops snapshot_change_ops = {
 	.probe = probe, .prepare = prepare, .suspend = suspend, .undo = undo, .recover = recover,
 	.resume = resume, .is_parked = is_parked, .finish = finish,
+	.check_writes = stack_check_room,
 };

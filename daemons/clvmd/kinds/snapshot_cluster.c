@@ -212,6 +212,28 @@ static int store_resize(const struct mir *store, uint32_t *cookie, struct cm_err
 	return r == -ECONNREFUSED ? 0 : r;
 }
 
+struct fullness {
+	const char *origin_uuid;
+	bool is_full;
+};
+
+static void store_test(void *ctx, const struct csnapd_status *status)
+{
+	struct fullness *fullness = ctx;
+
+	fullness->is_full |= status->is_full &&
+			     !strcmp(status->store.origin_uuid, fullness->origin_uuid);
+}
+
+static bool has_full_store(const char *origin)
+{
+	struct fullness fullness = { origin + RECORD_VG_ID_LEN, false };
+	struct cm_errmsg ignored;
+
+	return !csnapd_status(CSNAPD_SOCKET, STATUS_WAIT_S, store_test, &fullness, &ignored) &&
+	       fullness.is_full;
+}
+
 static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errmsg *err)
 {
 	(void)cookie;
@@ -221,4 +243,5 @@ static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errms
 const struct snapshot_driver cluster_driver = {
 	.origin_start = origin_start, .snapshot_update = snapshot_update,
 	.store_resize = store_resize, .store_release = store_release,
+	.has_full_store = has_full_store,
 };

@@ -28,6 +28,8 @@ struct snapshot_driver {
 			       struct cm_errmsg *err);
 	/* The device of @store may have grown. */
 	int (*store_resize)(const struct mir *store, uint32_t *cookie, struct cm_errmsg *err);
+	/* Do writes to @origin wait for an extension? */
+	bool (*has_full_store)(const char *origin);
 	/* Releases the device of a store, if this driver has it. */
 	int (*store_release)(const char *snapshot, uint32_t *cookie, struct cm_errmsg *err);
 };

@@ -377,6 +377,18 @@ static int store_resize(const struct mir *store, uint32_t *cookie, struct cm_err
 		.store = { .dm_uuid = device.uuid, .len_sect = store->len_sect } }, cookie, err);
 }
 
+static bool has_full_store(const char *origin)
+{
+	struct snapshot_list list;
+	struct local_store store;
+
+	stack_list(origin, &list);
+	for (uint32_t i = 0; i < list.count; i++)
+		if (local_store_read(CLVMD_LOCAL_STORES, list.dm_uuid[i], &store) && store.is_full)
+			return true;
+	return false;
+}
+
 static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errmsg *err)
 {
 	int r = dmdev_remove(queue_of(snapshot).uuid, DEVICE_OPEN_WAIT_MS, cookie, err);
@@ -389,4 +401,5 @@ static int store_release(const char *snapshot, uint32_t *cookie, struct cm_errms
 const struct snapshot_driver local_driver = {
 	.origin_start = origin_start, .snapshot_update = snapshot_update,
 	.store_resize = store_resize, .store_release = store_release,
+	.has_full_store = has_full_store,
 };

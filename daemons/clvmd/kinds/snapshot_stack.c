@@ -153,6 +153,14 @@ int stack_check_closed(const char *snapshot, struct cm_errmsg *err)
 	return -EBUSY;
 }
 
+int stack_check_room(const char *origin, struct cm_errmsg *err)
+{
+	if (!(stack_is_local(origin) ? &local_driver : &cluster_driver)->has_full_store(origin))
+		return 0;
+	cm_err_set(err, "writes wait for the extension of a full snapshot: try again");
+	return LV_CHANGE_E_FULL;
+}
+
 static int layer_remove(const char *snapshot, const char *layer, uint32_t *cookie,
 			struct cm_errmsg *err)
 {

@@ -62,6 +62,8 @@ int stack_relocate(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *er
 void stack_drain_alarm(void);
 /* Gives up if I/O does not complete. */
 int stack_origin_suspend(const struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
+/* 0, or LV_CHANGE_E_FULL while writes to @origin wait for the extension of a store. */
+int stack_check_room(const char *origin, struct cm_errmsg *err) CM_MUST_CHECK;
 /* 0, or -EBUSY if the snapshot stays open for longer than udev would need. */
 int stack_check_closed(const char *snapshot, struct cm_errmsg *err) CM_MUST_CHECK;
 /*

@@ -17,6 +17,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/process.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/common/record.h"
@@ -26,6 +27,7 @@
 
 #define SUFFIX		".frozen"
 #define FREEZE_WAIT_MS	30000
+#define CHECK_STEP_MS	500
 #define STATFS_STEP_MS	10
 #define BUSY_TRIES	30	/* GFS2 thaws on the other nodes a moment later */
 #define BUSY_STEP_MS	100
@@ -291,43 +293,51 @@ void fs_freeze_prepare(const char *dm_uuid)
 	statfs_channel = ends[1];
 }
 
-static struct outcome outcome_wait(void)
+static int outcome_wait(const char *dm_uuid, freeze_check_fn *check, enum freeze_reach *reach,
+			struct cm_errmsg *err)
 {
-	struct outcome outcome = { .code = -ETIMEDOUT };
+	uint64_t end_ms = cm_clock_ms() + FREEZE_WAIT_MS;
+	struct outcome outcome;
 
-	if (poll(&(struct pollfd){ .fd = channel, .events = POLLIN }, 1, FREEZE_WAIT_MS) > 0 &&
-	    read(channel, &outcome, sizeof(outcome)) != sizeof(outcome))
-		outcome.code = -ECHILD;
-	return outcome;
+	while (poll(&(struct pollfd){ .fd = channel, .events = POLLIN }, 1, CHECK_STEP_MS) <= 0) {
+		int r = check ? check(dm_uuid, err) : 0;
+
+		if (r)
+			return r;
+		cm_err_set(err, "its writes did not complete in time");
+		if (cm_clock_ms() >= end_ms)
+			return -ETIMEDOUT;
+	}
+	if (read(channel, &outcome, sizeof(outcome)) != sizeof(outcome))
+		outcome = (struct outcome){ .code = -ECHILD };
+	*reach = outcome.reach;
+	if (outcome.code)
+		cm_err_set(err, "%s", cm_strerror(outcome.code));
+	return outcome.code;
 }
 
 /* Without @marker, the child only flushes. */
-static int child_run(const char *dm_uuid, const char *marker, enum freeze_reach *reach,
-		     struct cm_errmsg *err)
+static int freezer_start(const char *dm_uuid, const char *marker, struct cm_errmsg *err)
 {
-	struct outcome outcome = { .code = -EMFILE };
 	struct dmdev_info info;
 	int pair[2], r = dmdev_info(dm_uuid, &info, err);
 
 	if (r)
 		return r;
-	if (!socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair)) {
-		if (!child_fork(pair[1])) {
-			if (marker)
-				freeze_hold(&info, marker);
-			else
-				report((struct outcome){ .code = leg_io_flush(info.dev) });
-			_exit(0);
-		}
-		(void)close(pair[1]);
-		channel = pair[0];
-		outcome = outcome_wait();
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair)) {
+		cm_err_set(err, "%s", cm_strerror(-EMFILE));
+		return -EMFILE;
 	}
-	*reach = outcome.reach;
-	if (outcome.code)
-		cm_err_set(err, "%s", outcome.code == -ETIMEDOUT ?
-			   "its writes did not complete in time" : cm_strerror(outcome.code));
-	return outcome.code;
+	if (!child_fork(pair[1])) {
+		if (marker)
+			freeze_hold(&info, marker);
+		else
+			report((struct outcome){ .code = leg_io_flush(info.dev) });
+		_exit(0);
+	}
+	(void)close(pair[1]);
+	channel = pair[0];
+	return 0;
 }
 
 static void child_release(void)
@@ -339,9 +349,11 @@ static void child_release(void)
 	channel = statfs_channel = -1;
 }
 
-int fs_freeze(const char *dm_uuid, enum freeze_reach *reach, struct cm_errmsg *err)
+int fs_freeze(const char *dm_uuid, freeze_check_fn *check, enum freeze_reach *reach,
+	      struct cm_errmsg *err)
 {
-	int r = child_run(dm_uuid, record_path(dm_uuid, SUFFIX).text, reach, err);
+	int r = freezer_start(dm_uuid, record_path(dm_uuid, SUFFIX).text, err) ?:
+		outcome_wait(dm_uuid, check, reach, err);
 
 	if (r)
 		fs_thaw(dm_uuid);
@@ -351,7 +363,7 @@ int fs_freeze(const char *dm_uuid, enum freeze_reach *reach, struct cm_errmsg *e
 int fs_flush(const char *dm_uuid, struct cm_errmsg *err)
 {
 	enum freeze_reach ignored;
-	int r = child_run(dm_uuid, NULL, &ignored, err);
+	int r = freezer_start(dm_uuid, NULL, err) ?: outcome_wait(dm_uuid, NULL, &ignored, err);
 
 	if (r)
 		cm_err_wrap(err, "cannot flush the origin");

@@ -25,6 +25,8 @@ enum freeze_reach {
 	FREEZE_ALL_NODES,	/* the LV itself holds a GFS2 */
 };
 
+typedef int freeze_check_fn(const char *dm_uuid, struct cm_errmsg *err);
+
 /*
  * On every node, before any of them freezes. Waits briefly for GFS2 to thaw, so that one which is
  * frozen later is so by this change or the administrator.
@@ -36,9 +38,11 @@ enum freeze_reach {
 void fs_freeze_prepare(const char *dm_uuid);
 /*
  * Freezes the file systems that are mounted writable here, and writes back the devices' caches.
- * One that the administrator has frozen stays so. Returns 0, -ETIMEDOUT or another errno.
+ * One that the administrator has frozen stays so. Returns 0, -ETIMEDOUT or another errno. While it
+ * waits it calls @check, which may be NULL, and gives up with the first error of that.
  */
-int fs_freeze(const char *dm_uuid, enum freeze_reach *reach, struct cm_errmsg *err) CM_MUST_CHECK;
+int fs_freeze(const char *dm_uuid, freeze_check_fn *check, enum freeze_reach *reach,
+	      struct cm_errmsg *err) CM_MUST_CHECK;
 /* Only flushes the device, with the same time limit. Not during a freeze. */
 int fs_flush(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Ends this process's freeze, if any. A thaw needs I/O, so this does not wait for it. */

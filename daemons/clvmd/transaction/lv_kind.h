@@ -28,6 +28,8 @@ struct change_ops {
 	int (*probe)(struct transaction *t, struct cm_errmsg *err);
 	/* Checks t->w->mir. It changes nothing. */
 	int (*prepare)(struct transaction *t, struct cm_errmsg *err);
+	/* Fails if writes to the LV wait for the locks that this change holds. Optional. */
+	int (*check_writes)(const char *dm_uuid, struct cm_errmsg *err);
 	/* If it fails, it rolls back as far as it can, and the scan does the rest. */
 	int (*suspend)(struct transaction *t, struct cm_errmsg *err);
 	/* Resumes unchanged. After an error the scan takes over. */

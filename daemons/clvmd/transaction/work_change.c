@@ -305,7 +305,8 @@ static int freeze(struct work *w)
 	};
 	enum freeze_reach reach = FREEZE_LOCAL;
 	struct cm_errmsg err = { .text = "" };
-	int r = change.is_active ? fs_freeze(w->dm_uuid, &reach, &err) : 0;
+	int r = !change.is_active ? 0 :
+		fs_freeze(w->dm_uuid, change.kind->change->check_writes, &reach, &err);
 
 	if (r)
 		cm_err_wrap(&err, "cannot freeze the file system on %s/%s", w->vg, w->lv);

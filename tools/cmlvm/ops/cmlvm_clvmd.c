@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +19,8 @@
 /* An activation may wait for a joiner's transfer or for fencing on each node in turn. */
 #define CALL_TIMEOUT_S 180
 #define CHANGE_REPEATS 16
+#define FULL_PAUSES 150
+#define FULL_PAUSE_MS 2000
 #define PING_TIMEOUT_S 10
 
 struct node_result {
@@ -398,6 +401,23 @@ static void change_error_print(const struct lv_change *change, int rc,
 		change->vg, change->lv);
 }
 
+/* After giving way to an extension, the change's first freeze may still be ending: -EAGAIN. */
+static int change_repeat(const char *request, struct reply *reply, struct cm_errmsg *err)
+{
+	int repeats = 0, pauses = 0;
+
+	for (;;) {
+		int rc = request_send(request, reply, err);
+
+		if (interrupts_seen())
+			return rc;
+		if ((rc == LV_CHANGE_E_FULL || (pauses && rc == -EAGAIN)) && pauses++ < FULL_PAUSES)
+			(void)poll(NULL, 0, FULL_PAUSE_MS);
+		else if (rc != LV_CHANGE_E_REPEAT || repeats++ == CHANGE_REPEATS)
+			return rc;
+	}
+}
+
 int clvmd_change(const struct lv_change *change, size_t count,
 		 const struct change_listener *listener)
 {
@@ -410,9 +430,7 @@ int clvmd_change(const struct lv_change *change, size_t count,
 		return rc;
 	if (!change->is_test)	/* it would go on without us, and nobody would hear its end */
 		interrupts_defer();
-	rc = request_send(request, &reply, &err);
-	for (int i = 0; rc == LV_CHANGE_E_REPEAT && i < CHANGE_REPEATS && !interrupts_seen(); i++)
-		rc = request_send(request, &reply, &err);
+	rc = change_repeat(request, &reply, &err);
 	/* Another node may have taken the same step. */
 	if (rc == -EALREADY && change->kind && !strcmp(change->kind, "move"))
 		rc = 0;
