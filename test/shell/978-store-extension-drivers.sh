@@ -52,4 +52,13 @@ same "$(on 1 'cksum < /dev/vg/first')" "$sum" "the older snapshot"
 on 1 'debugfs -R "cat file" /dev/vg/second | cmp - /mnt/file && umount /mnt'
 snapshots_end 48
 
+echo "== a linear LV that plain LVM has activated, and its next activation"
+on 1 'lvremove -qq -y vg/data && lvcreate -qq -y -aey -L 48M -n data vg'
+word_fill data old 48
+on 1 lvcreate -qq -s -L 4M -n plain vg/data
+on 1 "$(overwrite_command 0 8)"
+on 1 'lvchange -y -an vg/data && lvchange -y -ay vg/data'
+on 1 "$(overwrite_command 8 40)"
+snapshots_end 48 plain
+
 extension_end

@@ -3,10 +3,14 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "lib/activate/log_init.h"
+#include "lib/daemon/paths.h"
+#include "lib/lvm/autoextend.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_origin.h"
@@ -30,6 +34,17 @@ static bool can_run(const struct vg_lv *lv, const struct opts *opts, bool *has_m
 	return is_possible;
 }
 
+bool exclusive_protects_snapshots(const struct vg_lv *lv, const struct opts *opts)
+{
+	struct autoextend_policy policy;
+
+	if (!(lv->is_linear || lv->is_mirror) || access(MODULE_DIR, F_OK) ||
+	    (!settings_tree() && settings_load(opts) != STOCK_OK))
+		return false;
+	policy = autoextend_policy_of(settings_tree());
+	return autoextend_is_on(&policy);
+}
+
 bool exclusive_needs_clvmd(const struct vg_lv *lv, const struct opts *opts)
 {
 	enum vg_lv_mode mode = vg_lv_mode_here(lv);
@@ -40,8 +55,9 @@ bool exclusive_needs_clvmd(const struct vg_lv *lv, const struct opts *opts)
 	if (mode == VG_LV_CLUSTERED || lv->is_moving)
 		return mode != VG_LV_STOCK;
 	if (!lv->is_mirror)
-		return mode == VG_LV_INACTIVE && stores_are_mirrored(lv, opts, NULL) &&
-		       clvmd_is_running();
+		return mode == VG_LV_INACTIVE &&
+		       ((lv->is_cow_origin && exclusive_protects_snapshots(lv, opts)) ||
+			stores_are_mirrored(lv, opts, NULL)) && clvmd_is_running();
 	if (!can_run(lv, opts, &has_mirrored_log)) {
 		(void)fprintf(stderr, "  WARNING: Only plain LVM can run %s/%s; lvchange -asy "
 			      "tells why.\n", lv->vg, lv->lv);

@@ -5,6 +5,8 @@
 
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
 
+/* Would clvmd let writes wait for the extension of its snapshots, which plain LVM cannot? */
+bool exclusive_protects_snapshots(const struct vg_lv *lv, const struct opts *opts);
 /* Is -aey of @lv for clvmd? If not, see cmlvm_hand_over.h. */
 bool exclusive_needs_clvmd(const struct vg_lv *lv, const struct opts *opts);
 /* Is clvmd to run the mirror that this linear LV, which is not shared, becomes? */

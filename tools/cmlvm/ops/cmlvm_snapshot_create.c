@@ -456,7 +456,7 @@ int snapshot_take_over(const struct vg_lv *lv, const struct opts *opts)
 	return STOCK_OK;
 }
 
-/* Only clvmd can run a mirrored store. */
+/* Only clvmd can run a mirrored store, or let writes wait for an extension. */
 static bool may_take_over(const struct vg_lv *lv, const struct opts *opts)
 {
 	return lv->is_active_here && (lv->is_mirror || lv->is_linear || lv->is_cow_origin) &&
@@ -516,7 +516,9 @@ int snapshot_create(struct opts *opts)
 	if (creation_read_legs(&c, &lv, opts))
 		return STOCK_INVALID;
 	creation_choose_legs(&c, &lv);
-	is_active = is_shared(&lv, opts) || (c.legs && may_take_over(&lv, opts));
+	is_active = is_shared(&lv, opts) ||
+		    (may_take_over(&lv, opts) &&
+		     (c.legs || exclusive_protects_snapshots(&lv, opts)));
 	is_for_clvmd = is_active || may_activate(&lv, opts);
 	if (c.legs && !is_for_clvmd)
 		return mirror_refuse("plain LVM runs its origin, or clvmd is not running");
