@@ -124,15 +124,15 @@ static int serve_attach(struct control *control, struct ctl_conn *conn, const st
 	return r;
 }
 
-/* Extensions take turns, so the time that one has taken does not count against the others. */
-static void extend_waits_restart(struct attachments *all)
+/* A VG's extensions take turns, so the time that one has taken does not count for the others. */
+static void extend_waits_restart(struct attachments *all, const char *vg)
 {
 	struct list *link;
 
 	list_for_each(link, &all->list) {
 		const struct attachment *attachment = list_entry(link, struct attachment, link);
 
-		if (attachment->service)
+		if (attachment->service && !strcmp(attachment->record.store.vg, vg))
 			snap_restart_extend_wait(attachment->service->instance.snap);
 	}
 }
@@ -150,7 +150,7 @@ static int resize(struct control *control, struct attachment *attachment, const 
 	r = resources_resize(&service->instance, err);
 	snap_status(service->instance.snap, &after);
 	if (before.is_full && after.own_store_chunks > before.own_store_chunks)
-		extend_waits_restart(control->attachments);
+		extend_waits_restart(control->attachments, attachment->record.store.vg);
 	return r;
 }
 

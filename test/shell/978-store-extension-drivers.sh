@@ -21,6 +21,14 @@ runs_dm_snapshot mirrored
 on 1 "$(overwrite_command 0 48)"
 snapshots_end 48 mirrored linear
 
+echo "== without csnapd, a store that one burst overflows holds no writes"
+on 1 lvcreate -qq -s -m0 -L 4M -n small vg/data
+bg 1 burst dd if=/dev/zero of=/dev/vg/data bs=16M count=1 oflag=direct status=none
+bg_wait burst 15
+same "$(lost)" small "the lost snapshots"
+on 1 lvremove -qq -y vg/small
+word_fill data old 48
+
 echo "== without csnapd, a store uses all its space if the extension is off"
 extension_set 100
 on 1 lvcreate -qq -s -m0 -L 16M -n fixed vg/data

@@ -169,8 +169,9 @@ static int prepare(struct transaction *t, struct cm_errmsg *err)
 		return -EBUSY;
 	}
 	r = driver_check(t, err);
-	/* A freeze waits for the origin's writes, and so does dm-snapshot when it is reloaded. */
-	if (!r && (action->type == ACTION_CREATE || action->type == ACTION_UPDATE))
+	/* A freeze waits for the origin's writes, and so does any suspend of dm-snapshot. */
+	if (!r && action->type != ACTION_EXTEND &&
+	    (action->type == ACTION_CREATE || stack_is_local(w->dm_uuid)))
 		r = stack_check_room(w->dm_uuid, err);
 	if (!r && action->type == ACTION_CREATE)
 		fs_freeze_prepare(w->dm_uuid);

@@ -29,8 +29,8 @@
 #define QUEUE_NAME	"que"
 #define MARK_TIMEOUT_S	120
 #define LINE_BYTES	128U
-/* dm-snapshot has 2048 copies in flight. A merge and concurrent writers can each add some. */
-#define RESERVE_CHUNKS	3072ULL
+/* dm-snapshot starts up to 2048 copies, as many again after a suspend, and some for each writer. */
+#define RESERVE_CHUNKS	5120ULL
 
 int local_check_node(struct cm_errmsg *err)
 {
@@ -359,6 +359,7 @@ static int snapshot_update(const struct stack *stack, const struct mir_snapshot 
 	if (r || snapshot == stack->merging ||
 	    !local_store_read(CLVMD_LOCAL_STORES, snapshot->dm_uuid, &store))
 		return r;
+	reserve_message(snapshot->dm_uuid, "close_reserve");	/* a suspend may have failed */
 	/* Without a target it has missed writes. */
 	if (!store.chunk_sect && !store.is_invalid)
 		r = local_store_invalidate(stack->mir->vg_name, snapshot->dm_uuid, err);

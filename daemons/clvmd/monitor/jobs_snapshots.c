@@ -334,8 +334,12 @@ int job_held_store(struct job_run *run)
 	if (!local_store_read(CLVMD_LOCAL_STORES, run->lv->dm_uuid, &store) ||
 	    record_read(store.origin_uuid, &record))
 		return 0;
-	if (!store.is_held)
-		return local_store_record_invalid(store.dm_uuid, &run->note);
+	if (!store.is_held) {
+		r = local_store_record_invalid(store.dm_uuid, &run->note);
+		if (run->lv->store.is_invalid)	/* the origin still waits for its last copies */
+			local_store_open_reserve(store.dm_uuid);
+		return r;
+	}
 	r = origin_read(&record, &origin, &err);
 	if (r)
 		run->note = err;
