@@ -58,7 +58,7 @@ struct clu_view {
 	uint64_t nr;		/* another in every view, in no order; the same on all; never 0 */
 	uint32_t member_count;
 	uint32_t member[CLU_NODES_MAX];	/* node ids, ascending; the own id is among them */
-	bool usable;	/* quorate, quorum's ring is this ring, own node lock held */
+	bool usable;	/* quorate or a remainder (remainder.h) in this ring, node lock held */
 	bool quorate;
 	/* Nodes of the ring that have no process in the group. Only corosync reports them. */
 	uint32_t idle_count;

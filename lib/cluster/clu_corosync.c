@@ -6,6 +6,7 @@
  *  - of the ring that CPG is in: not one that is being replaced;
  *  - quorate, by a word of the quorum service about this same ring: the two services tell of a
  *    new ring in any order, so for a moment the word about quorum may be about another ring;
+ *    or else what remains of a shutdown (remainder.h);
  *  - held together with the own node lock, if locks are used: without it nobody is sure to find
  *    out when this node dies.
  */
@@ -115,13 +116,19 @@ static void tell_lost(struct coro *coro)
 
 /* ---- views ---- */
 
+bool coro_is_in_quorum_ring(const struct coro_group *group)
+{
+	const struct coro *coro = group->coro;
+
+	return clv_is_current(&group->clv) && coro->quorum_ring.nodeid == group->clv.ring.nodeid &&
+	       coro->quorum_ring.seq == group->clv.ring.seq;
+}
+
 static bool is_usable(const struct coro_group *group)
 {
 	const struct coro *coro = group->coro;
 
-	return coro->is_quorate && clv_is_current(&group->clv) &&
-	       coro->quorum_ring.nodeid == group->clv.ring.nodeid &&
-	       coro->quorum_ring.seq == group->clv.ring.seq &&
+	return coro_may_act(coro) && coro_is_in_quorum_ring(group) &&
 	       (!coro->base.has_locks || coro->has_node_lock) && !coro->is_lost;
 }
 
@@ -150,6 +157,7 @@ void coro_update(struct coro *coro)
 {
 	struct list *link;
 
+	coro_remainder_update(coro);
 	list_for_each(link, &coro->base.groups)
 		if (!coro->is_lost)
 			clu_emit_view_change(&group_at(link)->base, is_usable(group_at(link)),
@@ -178,9 +186,14 @@ static void departed(struct coro *coro, const struct clv_view *next)
 	}
 }
 
+const struct coro_group *coro_primary(const struct coro *coro)
+{
+	return group_of(coro->base.primary);
+}
+
 bool coro_is_view_pending(const struct coro *coro)
 {
-	return coro->first_view_ms == 0 || clv_is_pending(&group_of(coro->base.primary)->clv);
+	return coro->first_view_ms == 0 || clv_is_pending(&coro_primary(coro)->clv);
 }
 
 struct coro_node *coro_node(struct coro *coro, uint32_t nodeid)
@@ -253,6 +266,7 @@ static int coro_timeout_ms(const struct clu *clu)
 	if (coro->is_lost)
 		return coro->is_lost_told ? -1 : 0;
 	wait_ms = coro->dlm ? coro_lock_timeout_ms(coro) : -1;
+	wait_ms = clu_timeout_min(wait_ms, coro_remainder_timeout_ms(coro));
 	list_for_each(link, &clu->groups)
 		wait_ms = clu_timeout_min(wait_ms, coro_cpg_timeout_ms(group_at(link)));
 	return wait_ms;
@@ -276,6 +290,8 @@ static void coro_dispatch(struct clu *clu)
 		coro_cpg_dispatch(group_at(link));
 	if (!coro->is_lost && coro->dlm)
 		coro_lock_dispatch(coro);
+	if (!coro->is_quorate)
+		coro_update(coro);
 	list_for_each(link, &clu->groups)
 		coro_cpg_flush(group_at(link));
 	tell_lost(coro);

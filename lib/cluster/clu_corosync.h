@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * clu_corosync.h - the inside of the corosync provider: one struct, four files. For
+ * clu_corosync.h - the inside of the corosync provider: one struct, several files. For
  * clu_corosync*.c only; they alone include headers of corosync.
  *
  *  clu_corosync.c         the provider: puts it together, decides when a view is usable
  *  clu_corosync_cpg.c     group, messages, views (by clu_view.h)
  *  clu_corosync_quorum.c  quorum and its ring
+ *  clu_corosync_remainder.c  going on without quorum in a shutdown
  *  clu_corosync_cfg.c     node id and names, killing a node, the veto against a stop
  *  clu_corosync_lock.c    node lock, own(), proofs (by clu_dlm.h)
  *
@@ -20,6 +21,7 @@
 #include "lib/cluster/clu_ops.h"
 #include "lib/cluster/clu_sendq.h"
 #include "lib/cluster/clu_view.h"
+#include "lib/cluster/remainder.h"
 
 #define CORO_NAME_BYTES	64u
 #define DLM_HOLD_MS	1000u	/* dlm_controld needs some ten for it */
@@ -63,6 +65,10 @@ struct coro {
 	bool is_quorate;
 	struct clv_ring quorum_ring;
 
+	/* clu_corosync_remainder.c */
+	struct remainder remainder;
+	uint64_t remainder_ring;	/* the last in which this node needed no quorum */
+
 	/* clu_corosync_cfg.c */
 	uint64_t cfg_handle;
 	int cfg_fd;
@@ -101,6 +107,14 @@ void coro_announce(struct coro_group *group, const struct clv_view *view, bool i
 void coro_update(struct coro *coro);
 /* Is the primary group without a view, or about to get a new one? */
 bool coro_is_view_pending(const struct coro *coro);
+const struct coro_group *coro_primary(const struct coro *coro);
+/* Is its last view of the ring about which the quorum service has spoken last? */
+bool coro_is_in_quorum_ring(const struct coro_group *group);
+
+void coro_remainder_update(struct coro *coro);
+/* The ring has quorum, or is the remainder of a shutdown. */
+bool coro_may_act(const struct coro *coro);
+int coro_remainder_timeout_ms(const struct coro *coro);
 
 /* Each: 0, or a code with @err. close is safe after a failed open. */
 int coro_cpg_open(struct coro_group *group, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -203,6 +203,9 @@ static void on_confchg(cpg_handle_t handle, const struct cpg_name *name,
 	(void)name;
 	if (!group || group->coro->is_lost)
 		return;
+	for (size_t i = 0; i < left_count; i++)
+		if (left[i].reason == CPG_REASON_NODEDOWN)
+			remainder_member_lost(&group->coro->remainder);
 	mc = addrs(members, member_count, m);
 	lc = addrs(left, left_count, l);
 	jc = addrs(joined, joined_count, j);
@@ -269,6 +272,7 @@ static void delivered(struct coro_group *group, struct clv_addr from,
 	case CLV_ANNOUNCE:
 		for (i = 0; i < count && !group->coro->is_lost; i++)
 			coro_announce(group, &views[i], i + 1 == count);
+		coro_update(group->coro);
 		break;
 	}
 }

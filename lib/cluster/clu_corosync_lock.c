@@ -58,7 +58,7 @@ void coro_lock_node_left(struct coro *coro)
 /* While a dead node is being fenced the DLM does nothing; without quorum nobody is. */
 void coro_lock_close(struct coro *coro, bool leave_clean)
 {
-	bool may_end = leave_clean && coro->is_quorate && !coro->is_lost;
+	bool may_end = leave_clean && coro_may_act(coro) && !coro->is_lost;
 
 	if (coro->dlm)
 		clu_dlm_destroy(coro->dlm, leave_clean, may_end ? CLU_LEAVE_MS : CLU_STOP_MS);

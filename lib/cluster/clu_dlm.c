@@ -434,6 +434,8 @@ static void *thread_main(void *arg)
 
 	if (!open_lockspace(dlm))
 		goto out;
+	/* Not before: a join that begins without quorum would never end. */
+	clu_dlmcontrol_waive_quorum(dlm->config_text);
 	fds[0] = (struct pollfd){ .fd = dlm_ls_get_fd(dlm->ls), .events = POLLIN };
 	fds[1] = (struct pollfd){ .fd = dlm->wake_fd, .events = POLLIN };
 	pthread_mutex_lock(&dlm->mutex);

@@ -63,3 +63,22 @@ int clu_dlmcontrol_parse(const char *text, bool *is_on)
 	*is_on = fencing == '1' && (startup == '1' || startup_fencing_was_pacemakers());
 	return 0;
 }
+
+/* A value that is not the default is followed by its source. */
+bool clu_dlmcontrol_may_waive(const char *text)
+{
+	bool is_on = false;
+
+	return !clu_dlmcontrol_parse(text, &is_on) && is_on &&
+	       strstr(text, "\nenable_quorum_lockspace=1\n");
+}
+
+void clu_dlmcontrol_waive_quorum(char *buf)
+{
+	char setting[DLMC_RUN_COMMAND_LEN] = "enable_quorum_lockspace=0";
+	bool is_on;
+
+	if (!o2cb_state_is_published() && !clu_dlmcontrol_fencing(buf, &is_on) &&
+	    clu_dlmcontrol_may_waive(buf))
+		(void)dlmc_set_config(setting);
+}

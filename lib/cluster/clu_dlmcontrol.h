@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * clu_dlmcontrol.h - whether dlm_controld fences, asked of the running daemon (libdlmcontrol).
+ * clu_dlmcontrol.h - the settings of the running dlm_controld (libdlmcontrol).
  *
  * One thread at a time (the library has one static buffer). Blocks for a round trip to a daemon on
  * this machine, so not for the main loop.
@@ -26,5 +26,14 @@ int clu_dlmcontrol_fencing(char *buf, bool *is_on) CM_MUST_CHECK;
 
 /* The same from the text of an answer: lines "key=value" or "key=value (source)". */
 int clu_dlmcontrol_parse(const char *text, bool *is_on) CM_MUST_CHECK;
+
+/*
+ * Lets the lockspaces of this node change without quorum, so that the last nodes of a shutdown can
+ * unmount and leave. They still stop until a failed node is fenced, and fencing still needs quorum.
+ * Does nothing without fencing, or if the administrator has set enable_quorum_lockspace.
+ */
+void clu_dlmcontrol_waive_quorum(char *buf);
+/* Is it to be done, by the text of an answer? */
+bool clu_dlmcontrol_may_waive(const char *text);
 
 #endif

@@ -210,7 +210,7 @@ static bool is_worth_waiting(const struct cml *log)
 {
 	if (log->presuspend_seq)
 		return true;
-	if (log->cfg.is_core || !cml_is_whole(log) || !legs_may_advance(log) || log->log_failed)
+	if (log->cfg.is_core || !cml_is_whole(log) || !cmn_can_serve(log->cmn) || log->log_failed)
 		return false;
 	if (legs_tick_holds_leave(log) && !is_late(log, log->cmn->cfg.leg_flush_ms))
 		return true;

@@ -588,7 +588,6 @@ struct cmn {
 	uint64_t view_since_ms, quorate_since_ms;
 	uint16_t version; /* see cmn_version() */
 	bool usable, quorate, has_node_lock, lost_quorum;
-	bool was_last; /* alone in its view while there was quorum, and ever since */
 	bool is_settled;
 	bool is_self_fenced;
 	uint64_t orphan_count;
@@ -631,13 +630,6 @@ bool cmn_is_of_us(const struct cmn *cmn, const struct cmn_peer *peer);
 bool cmn_runs_log(struct cmn *cmn, const char *uuid, uint32_t nodeid);
 bool cmn_in_view(const struct cmn *cmn, uint32_t nodeid);
 bool cmn_can_serve(const struct cmn *cmn); /* usable and settled */
-/*
- * The others have left one by one, and quorum went with them. Nobody has anything running that we
- * could be at odds with, and who forms a cluster anew has us fenced before it copies anything. So
- * what is in sync may be written: else the last node of a cluster that is switched off could not
- * write back what its file systems hold.
- */
-bool cmn_is_last(const struct cmn *cmn);
 /* It is not known to speak no protocol of ours. */
 bool cmn_is_understood(struct cmn *cmn, uint32_t nodeid);
 struct cmn_dir *cmn_dir_find(struct cmn *cmn, const char *uuid);
@@ -756,14 +748,12 @@ uint8_t cml_client(const struct cml *log); /* of its instances; one of the stock
  * was the last to leave. Over when anybody has run the log since, or may have. */
 bool cml_is_sync_said(const struct cml *log);
 void cml_sync_said_over(struct cml *log);
-bool cml_may_go_on(const struct cml *log); /* by cmn_is_last(), with regions in sync */
 bool cml_is_resuming(const struct cml *log); /* a table waits to be started */
 bool cml_is_replayed(const struct cml *log); /* a RESUME waits whose kernel runs already */
 bool cml_runs_unjoined(const struct cml *log); /* its kernel runs, and nobody was told (JOIN) */
 void cml_inst_pump(struct cml *log);
 void cml_refuse(struct cml *log, const char *why); /* every RESUME that waits */
 void cml_inst_started(struct cml *log); /* we are whole: answer the RESUMEs */
-bool cml_is_resync_off(const struct cml *log); /* no node copies, or will before a leg returns */
 uint64_t cml_hint(const struct cml *log);
 void cml_token_open(struct cml_inst *inst, uint64_t region_nr, bool in_sync);
 const struct cml_token *cml_token_find(const struct cml_inst *inst, uint64_t region_nr);

@@ -61,14 +61,9 @@ static void oos_push(struct cml *log, uint64_t lo, uint64_t hi)
 
 static uint8_t mode_now(const struct cml *log)
 {
-	if (!cml_is_whole(log))
+	if (!cml_is_whole(log) || !cmn_can_serve(log->cmn))
 		return CMIRROR_MODE_NONE;
-	if (cmn_can_serve(log->cmn))
-		return log->legs.run.has_unknown_copies ? CMIRROR_MODE_IN_SYNC : CMIRROR_MODE_ALL;
-	if (cml_may_go_on(log) && cml_is_resync_off(log))
-		return CMIRROR_MODE_ALL;
-	return cmn_is_last(log->cmn) && !cml_unproven_count(log) ? CMIRROR_MODE_IN_SYNC
-								 : CMIRROR_MODE_NONE;
+	return log->legs.run.has_unknown_copies ? CMIRROR_MODE_IN_SYNC : CMIRROR_MODE_ALL;
 }
 
 /*

@@ -218,7 +218,8 @@ static void late_kill(struct cml *log, struct cml_merge *merge)
 
 	if (since_ms < log->cmn->quorate_since_ms)
 		since_ms = log->cmn->quorate_since_ms;
-	if (!wait_ms || merge->is_killed || log->cmn->now_ms < since_ms + wait_ms)
+	if (!wait_ms || merge->is_killed || !log->cmn->quorate ||
+	    log->cmn->now_ms < since_ms + wait_ms)
 		return;
 	merge->is_killed = true;
 	cmn_fx_node(log->cmn, CMN_FX_KILL_NODE, merge->nodeid,

@@ -106,20 +106,9 @@ static bool any_oos(const struct cml *log, const struct cml_pending *pend)
 	return false;
 }
 
-/* A core log's marks need somebody who keeps them. */
-bool cml_may_go_on(const struct cml *log)
-{
-	return cmn_is_last(log->cmn) && !log->cfg.is_core && cml_is_whole(log) &&
-	       log->slot_ready && !cml_unproven_count(log);
-}
-
 /* Settling or inquorate: only marks that change nothing on disk, of regions in sync (decisions). */
 static bool may_mark(const struct cml *log, const struct cml_pending *pend)
 {
-	if (cml_may_go_on(log) && !any_oos(log, pend))
-		return true;
-	if (cml_is_resync_off(log) && cml_may_go_on(log))
-		return true;
 	if (cmn_can_serve(log->cmn) && cml_is_whole(log) && log->slot_ready)
 		return true;
 	return log->slot_ready && all_durable(log, pend) && !any_oos(log, pend);

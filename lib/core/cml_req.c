@@ -79,7 +79,8 @@ void cml_token_close_all(struct cml_inst *inst)
 
 /* ---- sync questions ---- */
 
-bool cml_is_resync_off(const struct cml *log)
+/* No node copies, or will before a leg returns. */
+static bool is_resync_off(const struct cml *log)
 {
 	return legs_await_return(log) && cml_is_whole(log) && !cml_has_claims(log) &&
 	       !log->legs.run.has_unknown_copies;
@@ -92,7 +93,7 @@ bool cml_is_resync_off(const struct cml *log)
 uint64_t cml_hint(const struct cml *log)
 {
 	/* Writes above the hint are slow (hazard D3), and a returning leg brings a new table. */
-	if (cml_is_resync_off(log))
+	if (is_resync_off(log))
 		return log->region_count;
 	return cml_is_whole(log) ? log->oos_first : 0;
 }
@@ -160,8 +161,6 @@ static void req_in_sync(struct cml *log, struct cml_inst *inst, const struct kab
 /* Inquorate or settling: only what is already durable and in sync may be written (decisions). */
 static bool is_recovering(const struct cml *log, uint64_t region_nr)
 {
-	if (cml_may_go_on(log) && !bits_test(&log->oos, region_nr))
-		return false;
 	if (log->legs.run.has_unknown_copies && bits_test(&log->oos, region_nr))
 		return true;
 	if (!cmn_can_serve(log->cmn) || !cml_is_whole(log))

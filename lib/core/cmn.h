@@ -291,7 +291,7 @@ struct cmn_event {
 		const uint32_t *idle; /* nodes that are known to run no cmirrord */
 		uint32_t idle_count;
 		uint64_t ring; /* changes when a node joins or leaves those two; 0 = unknown */
-		bool usable; /* quorate, one ring, own node lock held */
+		bool usable; /* quorate or the remainder of a shutdown, own node lock held */
 		bool quorate;
 		bool has_node_lock;
 	} view;

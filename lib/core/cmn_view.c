@@ -46,21 +46,6 @@ bool cmn_can_serve(const struct cmn *cmn)
 	return cmn->usable && cmn->is_settled && !cmn->is_self_fenced;
 }
 
-bool cmn_is_last(const struct cmn *cmn)
-{
-	return cmn->was_last && !cmn->quorate && cmn->has_node_lock && !cmn->is_self_fenced &&
-	       cmn->cfg.fencing == WIRE_FENCING_ON;
-}
-
-static bool is_alone(const struct cmn *cmn)
-{
-	uint32_t i, n = 0;
-
-	for (i = 0; i < CMN_NODES_MAX; i++)
-		n += cmn->peer[i].is_used && cmn->peer[i].in_view;
-	return n == 1;
-}
-
 static struct cmn_peer *peer_get(struct cmn *cmn, uint32_t nodeid)
 {
 	struct cmn_peer *peer = cmn_peer(cmn, nodeid);
@@ -329,9 +314,6 @@ void cmn_view(struct cmn *cmn, const struct cmn_event *ev)
 {
 	bool is_new = ev->view.nr != cmn->view_nr;
 
-	/* What was so until now: a partition takes the others and the quorum in the same moment. */
-	cmn->was_last |= cmn->quorate && cmn_can_serve(cmn) && is_alone(cmn);
-	cmn->was_last &= ev->view.member_count == 1;
 	cmn->usable = ev->view.usable;
 	if (ev->view.quorate && !cmn->quorate)
 		cmn->quorate_since_ms = cmn->now_ms;

@@ -6,25 +6,10 @@
 
 #define RECORD_PLACES 2u
 
-static bool owns_record(const struct cml *log)
-{
-	return log->owns_oos && cml_is_coordinator(log) && cml_is_whole(log);
-}
-
 bool legs_coordinates(const struct cml *log)
 {
-	return owns_record(log) && cmn_can_serve(log->cmn);
-}
-
-/*
- * The last node of a shutdown changes no leg's state, but needs a TICK to clear its dirty bits.
- * It keeps the oos lock until it is fenced, so no other node writes the record.
- */
-bool legs_may_advance(const struct cml *log)
-{
-	return cmn_can_serve(log->cmn) ||
-	       (cml_may_go_on(log) && log->cmn->is_settled && owns_record(log) &&
-		legs_are_settled(log) && !log->legs.run.member.errors);
+	return log->owns_oos && cml_is_coordinator(log) && cml_is_whole(log) &&
+	       cmn_can_serve(log->cmn);
 }
 
 struct leg_record legs_record(const struct cml *log)
@@ -98,8 +83,8 @@ void legs_commit_pump(struct cml *log)
 	struct legs_run *run = &log->legs.run;
 	struct wire_msg msg = { .type = WIRE_LEG_COMMIT };
 
-	if (!cml_has_legs(log) || run->is_committed || !owns_record(log) ||
-	    !legs_may_advance(log) || run->commit.commit_view == log->cmn->view_nr ||
+	if (!cml_has_legs(log) || run->is_committed || !legs_coordinates(log) ||
+	    run->commit.commit_view == log->cmn->view_nr ||
 	    legs_commit_blocker(log, false) || !legs_return_verify(log))
 		return;
 	if (legs_commit_blocker(log, true)) {

@@ -319,8 +319,6 @@ void legs_copied_undo(struct cml *log);
 /* ---- legs_commit.c, legs_return.c ---- */
 /* This node decides on the return of legs. */
 bool legs_coordinates(const struct cml *log);
-/* The membership lets this node send a TICK, and acknowledge or commit the present generation. */
-bool legs_may_advance(const struct cml *log);
 struct leg_record legs_record(const struct cml *log);
 /* Writes the record of this generation; returns true once it is durable. */
 bool legs_record_write(struct cml *log, bool is_final);

@@ -165,14 +165,12 @@ void legs_member_pump(struct cml *log)
 	log->legs.run.member.errors &= legs_written(legs_states(log));
 	if (log->km.luid)
 		kernel_update(log, retry);
-	if (!legs_may_advance(log))
+	if (!cmn_can_serve(log->cmn))
 		return;
 	is_applied = legs_tables_follow(log);
-	if (cmn_can_serve(log->cmn)) {
-		legs_tests_pump(log);
-		legs_report(log);
-		legs_missed_pump(log, is_applied);
-	}
+	legs_tests_pump(log);
+	legs_report(log);
+	legs_missed_pump(log, is_applied);
 	if (legs_witness(log) && is_applied && !may_copy_unknown(log))
 		acknowledge(log);
 }

@@ -134,7 +134,7 @@ uint64_t legs_tick_due_ms(const struct cml *log)
 
 static bool can_commit(const struct cml *log)
 {
-	return cml_is_whole(log) && (log->cmn->quorate || legs_may_advance(log)) &&
+	return cml_is_whole(log) && (log->cmn->quorate || log->cmn->usable) &&
 	       !log->log_failed && !cml_unproven_count(log);
 }
 
@@ -144,7 +144,7 @@ void legs_tick_pump(struct cml *log)
 
 	if (!run->is_committed || log->cmn->now_ms < legs_tick_due_ms(log) ||
 	    run->back.change_view == log->cmn->view_nr || run->member.errors ||
-	    !legs_may_advance(log) || !can_commit(log) || cml_transfer_open(log))
+	    !cmn_can_serve(log->cmn) || !can_commit(log) || cml_transfer_open(log))
 		return;
 	run->back.change_view = log->cmn->view_nr;
 	legs_change_send(log, WIRE_LEG_TICK, 0);

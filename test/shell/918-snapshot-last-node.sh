@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# The last node of a shutdown has no quorum, and still writes origins that have snapshots.
+# The last node of a shutdown has no quorum, and still uses origins and their snapshots.
+# Once it has lost a running node, it holds the reads of a snapshot until quorum returns.
 # long
 # breaks its node
 # subjects: cluster snapshots
@@ -27,14 +28,25 @@ on 1 lvcreate -qq -s -m1 -L 4M -n shared-snap vg/shared
 on 3 lvcreate -qq -s -m0 -L 4M -n exclusive-snap vg/exclusive
 
 others_shut_down
+for lv in shared exclusive; do
+	write $lv new
+	holds $lv-snap old
+done
+on 3 lvchange -aln vg/shared
+for n in 1 2; do start $n; done
+cluster_up
+vg_up
+
+fence_mode hold
+for n in 1 2; do crash $n; done
+wait_for 40 "loss of quorum on node 3" no_quorum
 # More reads than the kernel's window has slots.
 bg 3 reads "seq 80 | xargs -P 80 -I @ \
 	dd if=/dev/vg/exclusive-snap of=/dev/null bs=4k skip=@ count=1 iflag=direct status=none"
 wait_for 60 'the held reads' reads_are_held
-for lv in shared exclusive; do write $lv new; done
-on 3 lvchange -aln vg/shared
 bg_runs reads
 
+fence_mode ok
 for n in 1 2; do start $n; done
 cluster_up
 vg_up

@@ -556,50 +556,67 @@ static bool restart_restored(struct sim *s, uint32_t leg)
 	return true;
 }
 
-/* Node 1 remains, without quorum. */
-static bool others_shut_down(struct sim *s)
+/* Some of the nodes @up, but not node 1, shut down together. Returns the others, or 0. */
+static uint32_t some_shut_down(struct sim *s, uint32_t up)
 {
-	want_active(s, 1);
+	uint32_t down = ((uint32_t)sim_rand(s, ALL_NODES) | 1u << leg_draw(s, up & ~1u)) & up & ~1u;
+
+	want_active(s, up & ~down);
 	/* The simulator can only kill a daemon, which loses its last messages. */
-	if (!await(s, ~1u, &leaves, 0) || !pause_s(s, 3))
-		return false;
-	daemons_restart(s, ~1u, HEAL_MAX_US);
+	if (!await(s, down, &leaves, 0) || !pause_s(s, 3))
+		return 0;
+	daemons_restart(s, down, HEAL_MAX_US);
 	if (!pause_s(s, 5))
-		return false;
-	for (uint32_t nr = 1; nr < s->node_count; nr++)
-		sim_node_crash(&s->node[nr], "it is switched off");
-	keep_off(s, ~1u);
-	return pause_s(s, 10) && await(s, 1, &writes, s->now_us);
+		return 0;
+	for_each_leg(nr, down)
+		sim_node_shut_down(&s->node[nr]);
+	keep_off(s, down);
+	up &= ~down;
+	return pause_s(s, 10) && await(s, has_older_daemons(s) ? 1 : up, &writes, s->now_us) ?
+		up : 0;
 }
 
-static bool last_node_leaves(struct sim *s, uint32_t leg)
+static bool last_nodes_leave(struct sim *s, uint32_t up, uint32_t leg)
 {
-	if (!snapshot(s, leg) || !await(s, 1, &writes, s->now_us))
+	if (sim_chance(s, 3)) {
+		array_lose(s, leg, ALL_NODES);
+		if (!await_degraded(s, up, leg))
+			return false;
+		arrays_return(s, leg_bit(leg));
+		if (!await(s, up, &heals, leg_set_all(&s->set)))
+			return false;
+	}
+	if (!snapshot(s, leg) || !await(s, up, &writes, s->now_us))
 		return false;
 	want_active(s, 0);
-	if (!await(s, 1, &leaves, 0))
+	if (!await(s, up, &leaves, 0))
 		return false;
 	sim_mark(s, MARK_inquorate_leaves);
 	if (check_truth(s)->dirty)
-		sim_fail(s, "I14", "the last node of a shutdown leaves dirty regions");
+		sim_fail(s, "I14", "the last nodes of a shutdown leave dirty regions");
 	s->degraded->restored_current = leg_bit(leg);
 	(void)array_restore(s, leg);
 	return true;
 }
 
-/* The others may also start a cluster of their own while the last node still writes. */
+/* The others may also start a cluster of their own while the last nodes still write. */
 static bool restart_after_shutdown(struct sim *s, uint32_t leg)
 {
-	if (!others_shut_down(s))
+	uint32_t up = (1u << s->node_count) - 1;
+
+	while (up && (sim_net_is_quorate(s, up) ||
+		      (up != 1 && !has_older_daemons(s) && sim_chance(s, 2))))
+		up = some_shut_down(s, up);
+	if (!up)
 		return false;
-	if (sim_chance(s, 2))
-		return last_node_leaves(s, leg);
-	sim_partition(s, 1, PROGRESS_MAX_US);
-	boot_at(s, ~1u, s->now_us);
+	if (sim_chance(s, 2) && !(has_older_daemons(s) && up & 2))
+		return last_nodes_leave(s, up, leg);
+	sim_partition(s, up, PROGRESS_MAX_US);
+	boot_at(s, ~up, s->now_us);
 	want_active(s, ALL_NODES);
 	if (!linger(s))
 		return false;
-	array_lose(s, leg, sim_chance(s, 2) ? 1 : ~1u);
+	array_lose(s, leg, sim_chance(s, 2) ? up : ~up);
 	s->node[0].wants_active = sim_chance(s, 2);
 	return pause_s(s, 15);
 }

@@ -25,6 +25,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/cluster/remainder.h"
 #include "lib/core/cmn.h"
 
 #define SIM_NODES	4u
@@ -223,6 +224,7 @@ struct sim_entry {			/* one delivery, the same for all members */
 	uint32_t delivered;		/* mask */
 	uint64_t view_nr;
 	uint32_t members, idle;		/* masks */
+	uint32_t ring;			/* mask */
 	uint64_t ring_id;
 	bool is_quorate;
 	bool is_flash;			/* a view that is over at once: never usable */
@@ -294,6 +296,9 @@ struct sim_node {
 	uint64_t view_nr;
 	uint32_t view_members;
 	bool is_quorate, is_settled;
+	struct remainder remainder;
+	bool has_lost_member;		/* since it last had quorum */
+	uint64_t remainder_ring;	/* published in /run */
 	bool has_node_lock;
 	uint64_t settled_at_us;
 	uint32_t lineage;		/* of its replicated state; 0 = it has none */
@@ -659,6 +664,7 @@ uint32_t sim_th_place(const struct sim_th *th);
 void sim_boot_id(const struct sim_node *nd, uint8_t id[16]);
 void sim_node_boot(struct sim_node *nd);
 void sim_node_crash(struct sim_node *nd, const char *why);
+void sim_node_shut_down(struct sim_node *nd);	/* it has no table and no daemon */
 void sim_node_fenced(struct sim_node *nd);
 void sim_power_loss(struct sim *s);
 void sim_daemon_start(struct sim_node *nd);

@@ -357,6 +357,19 @@ static void timer_arm(struct sim_node *nd)
 	ev->a = ++nd->timer_gen;
 }
 
+/* clu_corosync_remainder.c. In every fourth run, node 2 has a release without it. */
+static bool is_remainder(struct sim_node *nd)
+{
+	if (nd->s->small || (nd->nr == 1 && nd->s->opts.seed % 4 == 0) ||
+	    !remainder_may_go_on(&nd->remainder, nd->view_ring_id, nd->is_quorate,
+				 nd->remainder_ring == nd->view_ring_id))
+		return false;
+	if (nd->has_lost_member)
+		sim_fail(nd->s, "I35", "node %u goes on after a failure ended quorum", nd->nr + 1);
+	nd->remainder_ring = nd->view_ring_id;
+	return true;
+}
+
 void sim_host_view(struct sim_node *nd)
 {
 	struct cmn_event ev = { .type = CMN_EV_VIEW };
@@ -374,7 +387,8 @@ void sim_host_view(struct sim_node *nd)
 	ev.view.member_count = n;
 	ev.view.quorate = nd->is_quorate;
 	ev.view.has_node_lock = nd->has_node_lock;
-	ev.view.usable = nd->is_settled && nd->is_quorate && nd->has_node_lock;
+	ev.view.usable = nd->is_settled && nd->has_node_lock &&
+			 (is_remainder(nd) || nd->is_quorate);
 	sim_trace(nd->s, nd, "view %llu: 0x%x%s%s%s", (unsigned long long)ev.view.nr,
 		  nd->view_members, ev.view.quorate ? ", quorate" : "",
 		  ev.view.has_node_lock ? ", locked" : "", ev.view.usable ? ", usable" : "");

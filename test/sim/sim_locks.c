@@ -3,9 +3,10 @@
  * sim_locks.c - the lock manager and fencing, as a provider of lib/cluster offers them.
  *
  * A lock is granted only to a daemon in a quorate ring, while every node outside that ring is
- * fenced. Node locks and `oos` outlive the daemon (a new one of the same boot adopts them) and fall
- * with the node: when it is fenced, or when it is back in the ring after a boot. Proofs fall with
- * the daemon.
+ * fenced. Without quorum, a lockspace keeps running for its members until one of them is lost.
+ * Node locks and `oos` outlive the daemon (a new one of the same boot adopts them) and fall with
+ * the node: when it is fenced, or when it is back in the ring after a boot. Proofs fall with the
+ * daemon.
  */
 #include "test/sim/sim.h"
 
@@ -23,10 +24,23 @@ static bool is_outside_quiet(const struct sim *s, uint32_t ring)
 	return true;
 }
 
+static bool is_lockspace_member(const struct sim *s, uint32_t nr)
+{
+	return s->lock[nr].owner == (int)nr && s->lock[nr].kind == WANT_SELF;
+}
+
 static bool may_grant(const struct sim_node *nd)
 {
-	return nd->has_daemon && nd->ring && nd->view_nr && sim_net_is_quorate(nd->s, nd->ring) &&
-	       is_outside_quiet(nd->s, nd->ring);
+	const struct sim *s = nd->s;
+
+	if (!nd->has_daemon || !nd->ring || !nd->view_nr)
+		return false;
+	if (sim_net_is_quorate(s, nd->ring))
+		return is_outside_quiet(s, nd->ring);
+	for (uint32_t i = 0; i < s->node_count; i++)
+		if (!(nd->ring >> i & 1) && is_lockspace_member(s, i))
+			return false;
+	return is_lockspace_member(s, nd->nr);
 }
 
 /* ---- completions ---- */

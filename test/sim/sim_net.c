@@ -78,6 +78,10 @@ static void view_deliver(struct sim_node *nd, const struct sim_entry *e)
 	struct sim *s = nd->s;
 	struct sim_ev *ev;
 
+	if (nd->view_members & ~e->ring)
+		remainder_member_lost(&nd->remainder);
+	nd->has_lost_member = !e->is_quorate &&
+			      (nd->has_lost_member || nd->view_members & ~e->ring);
 	nd->view_nr = e->view_nr;
 	nd->view_members = e->members;
 	nd->view_idle = e->idle;
@@ -308,6 +312,7 @@ static void view_put(struct sim *s, uint32_t to, uint32_t members, uint64_t nr, 
 	e->sender = SIM_NODES;
 	e->view_nr = nr;
 	e->members = members;
+	e->ring = ring;
 	e->idle = is_flash ? 0 : ring & ~members;
 	e->ring_id = is_flash ? 0 : s->node[__builtin_ctz(ring)].ring_id;
 	e->is_quorate = sim_net_is_quorate(s, ring);

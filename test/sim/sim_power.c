@@ -80,6 +80,7 @@ void sim_daemon_start(struct sim_node *nd)
 	nd->orphans = 0;
 	nd->has_node_lock = false;
 	nd->is_settled = nd->is_quorate = false;
+	nd->remainder = (struct remainder){ 0 };
 	nd->view_nr = 0;
 	nd->view_members = 0;
 	sim_trace(s, nd, "daemon starts");
@@ -184,6 +185,7 @@ void sim_node_crash(struct sim_node *nd, const char *why)
 	nd->witness = nd->stored_witness;
 	nd->persist = NULL;
 	nd->persist_is_old = false;
+	nd->remainder_ring = 0;
 	nd->boot_at_us = s->now_us + (sim_chance(s, 4) ? sim_between(s, 200, 900) * US_MS
 						       : sim_between(s, 3, 15) * US_S);
 	if (s->small)
@@ -192,6 +194,13 @@ void sim_node_crash(struct sim_node *nd, const char *why)
 	sim_disk_node_gone(nd, false);
 	sim_legs_node_gone(nd, false);
 	sim_net_changed(s, sim_between(s, 1000, 3000) * US_MS);
+}
+
+/* It has left its lockspaces, so the others need not fence it. */
+void sim_node_shut_down(struct sim_node *nd)
+{
+	sim_node_crash(nd, "it is switched off");
+	sim_locks_node_gone(nd);
 }
 
 /* The fence agent has seen the node off. */

@@ -301,7 +301,7 @@ static const char newcomer_in_merge[] =
 
 /*
  * A cluster of three is switched off. Node 2 has left, cleanly, and then its corosync: node 1 has
- * no quorum, and a file system to write back. What is out of sync waits.
+ * no quorum, and a file system to write back. The cluster layer calls that a remainder.
  */
 static const char last_one[] =
 	"nosync\n"
@@ -315,14 +315,15 @@ static const char last_one[] =
 	"stop 2\n"
 	"view 2 1 ...\n"
 	"flow ...\n"
-	"view 3 1 noquorum ...\n"
+	"view 3 1 remainder ...\n"
+	"flow ...\n"
 	"remote 1 7 ...\n"
 	"mark 1 7\n"
 	"> 1 write slot0\n"
 	"disk 1\n"
 	"> 1 reply MARK_REGION 0\n"
 	"mark 1 5\n"
-	"wait 1000\n";
+	"> 1 reply MARK_REGION 0\n";
 
 /* But not who was cut off, also from a node that has nothing active. */
 static const char cut_off[] =
@@ -347,7 +348,7 @@ int main(void)
 	trace_play("a founder dies: all joiners get in", founder_died);
 	trace_play("the last member leaves: all joiners get in", last_left);
 	trace_play("a node that has just started speaks for no side", newcomer_in_merge);
-	trace_play("the last one writes back what is in sync", last_one);
+	trace_play("the last one writes back, also where it is out of sync", last_one);
 	trace_play("who was cut off does not", cut_off);
 	return tap_done();
 }

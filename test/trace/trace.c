@@ -87,6 +87,8 @@ static void play_view(struct trace *t, const struct line *l)
 	for (i = 2; i < l->word_count; i++) {
 		if (!strcmp(l->word[i], "unusable"))
 			usable = false;
+		else if (!strcmp(l->word[i], "remainder"))
+			quorate = false;
 		else if (!strcmp(l->word[i], "noquorum"))
 			usable = quorate = false;
 		else if (!strcmp(l->word[i], "nolock"))

@@ -8,7 +8,7 @@
  *	start N [BOOT [MACHINE]]	the daemon of node N starts (kernel and /run as they are)
  *	speaks N VERSION	its daemon knows no later protocol, from its next start on
  *	stop N			it dies; what it has sent and nobody has got is lost with "lose N"
- *	view NR N.. [unusable] [noquorum] [nolock]	these nodes get this view now
+ *	view NR N.. [unusable] [noquorum] [remainder] [nolock]	these nodes get this view now
  *	lose N			N's messages that nobody has got yet
  *	miss N			what is on its way to N it never gets
  *	late N			N's messages that nobody has got yet are ordered only now, behind

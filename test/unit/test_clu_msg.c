@@ -146,10 +146,22 @@ static void test_dlmcontrol(void)
 	IS_INT(parse(""), CM_E_CLU_LOST, "nothing");
 }
 
+#define FENCES "enable_fencing=1\nenable_startup_fencing=1\n"
+
+static void test_waiver(void)
+{
+	OK(clu_dlmcontrol_may_waive(FENCES "enable_quorum_lockspace=1\n"), "the default is waived");
+	OK(!clu_dlmcontrol_may_waive(FENCES "enable_quorum_lockspace=1 (dlm.conf)\n"),
+	   "the administrator's setting stays");
+	OK(!clu_dlmcontrol_may_waive("enable_fencing=0\nenable_startup_fencing=1\n"
+				     "enable_quorum_lockspace=1\n"), "so does all without fencing");
+}
+
 int main(void)
 {
 	test_msg();
 	test_sendq();
 	test_dlmcontrol();
+	test_waiver();
 	return tap_done();
 }

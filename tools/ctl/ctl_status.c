@@ -33,8 +33,8 @@ static void head_print(const struct screen *screen, const struct report *report)
 		    "cmirrord %s on %s (node %u): %s, nodes %s, fencing %s, %s", report->version,
 		    report->node_name, report->nodeid,
 		    !strcmp(report->provider, "local") ? "no cluster" :
-		    report->is_usable ? "quorate" :
-		    report->is_quorate ? "quorate, settling" : "NO QUORUM",
+		    !report->is_quorate ? "NO QUORUM" :
+		    report->is_usable ? "quorate" : "quorate, settling",
 		    nodes, report->has_fencing ? "on" : "OFF",
 		    report->has_module ? "module" : "no module");
 	if (*report->warning)

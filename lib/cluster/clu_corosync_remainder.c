@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * clu_corosync_remainder.c - one verdict of remainder.h for all daemons of a node.
+ *
+ * Only cmirrord's group has every node that runs a shared LV, so cmirrord decides. It names the
+ * ring in a file, which the other daemons and its own successor read. Ring numbers only grow.
+ */
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "lib/cluster/clu_corosync.h"
+
+#define RING_FILE	"remainder-ring"
+#define POLL_MS		250
+
+static bool is_published(uint64_t ring)
+{
+	int fd = open(CM_RUN_DIR "/" RING_FILE, O_RDONLY | O_CLOEXEC);
+	uint64_t published = 0;
+	bool is_read = fd >= 0 && read(fd, &published, sizeof(published)) == sizeof(published);
+
+	if (fd >= 0)
+		(void)close(fd);
+	return is_read && published == ring;
+}
+
+static bool decide(struct coro *coro, uint64_t ring)
+{
+	if (!coro->has_node_lock || coro_is_view_pending(coro) ||
+	    !coro_is_in_quorum_ring(coro_primary(coro)) ||
+	    !remainder_may_go_on(&coro->remainder, ring, coro->is_quorate, is_published(ring)))
+		return false;
+	/* If this fails, the other daemons wait for quorum, which is safe. */
+	(void)file_replace(CM_RUN_DIR, RING_FILE, FILE_CACHED, &ring, sizeof(ring));
+	return true;
+}
+
+void coro_remainder_update(struct coro *coro)
+{
+	uint64_t ring = coro->quorum_ring.seq;
+
+	if (coro->remainder_ring != ring &&
+	    (coro->base.has_locks ? decide(coro, ring) : is_published(ring)))
+		coro->remainder_ring = ring;
+}
+
+bool coro_may_act(const struct coro *coro)
+{
+	if (coro->is_quorate)
+		return true;
+	return coro->remainder_ring && coro->remainder_ring == coro->quorum_ring.seq && coro->dlm &&
+	       clu_dlm_fencing_on(coro->dlm);
+}
+
+int coro_remainder_timeout_ms(const struct coro *coro)
+{
+	return coro->base.has_locks || coro_may_act(coro) ? -1 : POLL_MS;
+}
