@@ -17,6 +17,7 @@ static void verb_quiesce(struct host *host, struct ctl_conn *conn, const struct 
 static void verb_rest(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_levels(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_room(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
+static void verb_pv_error(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_access(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 static void verb_log(struct ctl_conn *conn);
 
@@ -43,6 +44,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		verb_rest(host, conn, req);
 	} else if (!strcmp(req->verb, "room")) {
 		verb_room(host, conn, req);
+	} else if (!strcmp(req->verb, "pv-error")) {
+		verb_pv_error(host, conn, req);
 	} else if (!strcmp(req->verb, "access")) {
 		verb_access(host, conn, req);
 	} else if (!strcmp(req->verb, "log")) {
@@ -70,7 +73,7 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 			  "dump, log, report, map, throttle, suspect, preflight, legs, quiesce, "
 			  "rest, room, access, confirm-off, pin, unpin, legs-status, "
 			  "legs-watch, legs-failed, legs-reachable, legs-offline, legs-online, "
-			  "witness-remove", req->verb);
+			  "pv-error, witness-remove", req->verb);
 	}
 	ctl_end(conn);
 	host_settle(host);
@@ -155,6 +158,19 @@ static void verb_levels(struct host *host, struct ctl_conn *conn, const struct c
 	if (ctl_req_get_u64(req, "since_ms", UINT64_MAX, &since_ms, &ignored))
 		since_ms = 0;
 	host_show_status(host, conn, uuid ? uuid : ctl_req_get(req, "only"), false, since_ms);
+}
+
+static void verb_pv_error(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
+{
+	struct cmn_event ev = { .type = CMN_EV_PV_ERROR };
+	struct cm_errmsg err;
+
+	if (ctl_req_get_u64(req, "pv", UINT32_MAX, &ev.id, &err)) {
+		ctl_error(conn, -EINVAL, "%s", err.text);
+		return;
+	}
+	host_step(host, &ev);
+	ctl_ok(conn);
 }
 
 /* Could one more mirror be activated? */

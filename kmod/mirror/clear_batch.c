@@ -57,7 +57,7 @@ static void slice_clear(struct cmk_log *log, u64 lo, u64 hi, u64 window)
 	u64 i, r;
 	int bit;
 
-	/* A tick is still awaited if the used marks were kept when the batch began. */
+	/* A tick is still awaited if the used marks were kept until just now. */
 	for (i = BIT_WORD(lo); i < BITS_TO_LONGS(hi) && !cmk_states_await_tick(log); i++)
 		log->used[i] &= ~idle_word(log, i);
 	for (i = BIT_WORD(lo); i < BITS_TO_LONGS(hi); i++) {

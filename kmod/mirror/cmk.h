@@ -100,10 +100,10 @@ struct cmk_page {
 	struct cmk_page_io *io;	/* indexed by leg */
 	u32 pending_legs, reached_legs, failed_legs;	/* of the write under way */
 	u32 late_legs;		/* dropped copies on which an earlier write has not ended */
-	u32 inflight_join_gen, durable_join_gen;
+	u32 inflight_io_gen, durable_io_gen;
 };
 
-/* Masks of legs. The first three and join_gen are also read without the lock. */
+/* Masks of legs. The first three and io_gen are also read without the lock. */
 struct cmk_leg_states {
 	u32 written;		/* 0 until cmirrord has sent the states; all with log format 1 */
 	u32 readable;		/* CMIRROR_A_CURRENT; "current" is a macro in the kernel */
@@ -111,11 +111,19 @@ struct cmk_leg_states {
 	s32 error[CMK_LEGS_MAX];	/* of failed: the negative errno, or 0 if unknown */
 	u32 abandoned;		/* of written: missed a write that a suspend has ended */
 	u32 joining, joined;
-	u32 join_gen;		/* advances when a leg starts to join */
+	u32 io_gen;		/* dates I/O; advances when a leg joins, and at a barrier */
+	u32 join_gen, barrier_gen;	/* its values at the last of those */
+	u32 flush_gen;		/* and at the clerk's last flush */
+	u64 barrier;		/* CMIRROR_A_BARRIER of LEGS; 0 = none */
 	bool keep_marks;
 	u64 tick_asked;		/* CMIRROR_A_TICK of GET */
 	u64 tick_done;		/* and of LEGS; 0 = clears do not wait */
 };
+
+static inline bool cmk_gen_before(u32 a, u32 b)
+{
+	return (s32)(a - b) < 0;
+}
 
 /* A claim of another node: its regions are frozen here. */
 struct cmk_freeze {
@@ -146,7 +154,7 @@ struct cmk_claim {
 struct cmk_assignment {
 	u64 claim_id;		/* 0 = free */
 	u64 region;
-	u32 join_gen;
+	u32 io_gen;
 };
 
 /* What maps the I/O of a log: dm-mirror (cmk_log.c) or the target (target.c). */
@@ -165,7 +173,7 @@ struct cmk_frontend {
 struct cmk_write {
 	struct list_head list;
 	u32 lo, hi;			/* regions lo <= r < hi */
-	u32 join_gen;			/* when it started */
+	u32 io_gen;			/* when it started */
 	struct cmk_inflight *inflight;	/* of the CPU that started it */
 };
 
@@ -320,8 +328,8 @@ void cmk_dirty_refresh(struct cmk_log *log, u64 lo, u64 hi);
 void cmk_clearing_begin(struct cmk_log *log, u64 lo, u64 hi);
 void cmk_clearing_end(struct cmk_log *log);
 void cmk_stats_refresh(struct cmk_log *log);
-/* Is a write in flight that started before the last leg began to join? */
-bool cmk_has_older_write(struct cmk_log *log);
+bool cmk_has_older_write(struct cmk_log *log, u32 io_gen);	/* or flush, in flight */
+void cmk_flush_start(struct cmk_log *log, struct cmk_write *write);	/* it has no regions */
 
 /* ---- io_worker.c: both sleep ---- */
 struct cmk_io_worker *cmk_io_worker_create(void);	/* NULL: no memory */
@@ -336,14 +344,14 @@ sector_t cmk_log_sectors(const struct cmk_log *log);	/* of the smallest written 
 
 /* ---- leg_states.c: under log->lock ---- */
 void cmk_states_reset(struct cmk_log *log);
-/* Takes written, readable, joining, keep_marks and tick_done from @to. */
+/* Takes written, readable, joining, keep_marks, tick_done and barrier from @to. */
 void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 retry);
 void cmk_states_fail(struct cmk_log *log, u32 legs);	/* does nothing with log format 1 */
 /* The same for one leg, whose error is known. */
 void cmk_states_fail_with(struct cmk_log *log, u32 leg_nr, blk_status_t status);
-void cmk_states_check_join(struct cmk_log *log);
+void cmk_states_check_older_io(struct cmk_log *log);	/* for joining legs and the barrier */
 bool cmk_states_keep_marks(const struct cmk_log *log);
-/* Writes have ended: their marks stay until cmirrord has advanced the generation. */
+/* Writes or their flush have ended: the marks stay until cmirrord has advanced the generation. */
 void cmk_states_ask_tick(struct cmk_log *log);
 /* Tells cmirrord of that early, so that the tick of another node can serve. */
 void cmk_states_tell_tick(struct cmk_log *log);
@@ -423,6 +431,7 @@ void cmk_pages_note_states(struct cmk_log *log);
 /* Both under log->lock. A joining log copy needs every page. */
 void cmk_pages_rewrite(struct cmk_log *log);
 bool cmk_pages_are_rewritten(const struct cmk_log *log);
+bool cmk_has_older_page(const struct cmk_log *log, u32 io_gen);	/* in flight */
 /* Under log->lock. When the first that failed is to be tried again, if one is. */
 bool cmk_pages_retry(const struct cmk_log *log, unsigned long *when);
 /* Wait until every mark set before is durable. 0 or -EIO. May sleep, and does. */

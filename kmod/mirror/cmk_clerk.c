@@ -15,11 +15,12 @@
  * after t0, and it counts as a failed write: a new table comes, and what is marked then is copied.
  *
  * With log format 2 a failed flush fails the leg instead. The disk may have reported its loss to
- * another node, so marks outlast a good flush by the time that its report normally takes.
+ * another node, so after a good flush the marks wait for a tick, which every node acknowledges only
+ * when it has reported its errors (doc/internals/write-caches.md).
  */
 #include "mirror/cmk.h"
 
-#define CLEAR_DELAY_MS 1000u
+#define CLEAR_DELAY_MS 1000u	/* for the tick of another node, and errors of other mirrors */
 
 void cmk_clerk_wake(struct cmk_log *log)
 {
@@ -86,10 +87,6 @@ static bool batch_begin(struct cmk_log *log)
 	is_wanted = cmk_batch_is_needed(log);
 	if (!is_wanted)
 		batch_next(log);
-	if (is_wanted && cmk_states_await_tick(log) && !cmk_states_keep_marks(log)) {
-		cmk_ask(log, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
-		return false;
-	}
 	return is_wanted;
 }
 
@@ -100,7 +97,6 @@ static void batch_end(struct cmk_log *log, int error)
 	batch_next(log);
 	log->batch_flushed = false;
 	log->stats.clear_batches++;
-	cmk_states_tell_tick(log);
 }
 
 static void batch_delay(struct cmk_log *log)
@@ -108,6 +104,16 @@ static void batch_delay(struct cmk_log *log)
 	log->batch_flushing = false;
 	log->batch_flushed = true;
 	log->batch_due = jiffies + msecs_to_jiffies(min(log->sticky_ms, CLEAR_DELAY_MS));
+	cmk_states_ask_tick(log);
+	cmk_states_tell_tick(log);
+}
+
+static void batch_continue(struct cmk_log *log)
+{
+	if (!cmk_states_await_tick(log) || cmk_states_keep_marks(log))
+		batch_end(log, 0);
+	else if (!(log->ask & CMIRROR_ASK_TICK_NOW))
+		cmk_ask(log, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
 }
 
 /* ---- flushes of the legs ---- */
@@ -149,9 +155,10 @@ static bool flush_next(struct cmk_log *log, bool has_legs, int error)
 	if (log->batch_flushing || log->flushing_id)
 		flush_end(log, error);
 	if (log->batch_flushed && time_after_eq(jiffies, log->batch_due))
-		batch_end(log, 0);
+		batch_continue(log);
 	log->batch_flushing = has_legs && batch_begin(log);
 	log->flushing_id = log->flush_id;
+	log->states.flush_gen = log->states.io_gen;
 	if (log->flushing_id && !has_legs)
 		flush_end(log, -ENXIO);
 	is_wanted = log->batch_flushing || log->flushing_id;
@@ -184,7 +191,7 @@ static bool news(struct cmk_log *log)
 	int r;
 
 	spin_lock_irq(&log->lock);
-	cmk_states_check_join(log);
+	cmk_states_check_older_io(log);
 	ask = log->ask & ~log->told;
 	log->told |= ask;
 	spin_unlock_irq(&log->lock);

@@ -63,6 +63,7 @@ static const struct nla_policy policy[CMIRROR_A_MAX + 1] = {
 	[CMIRROR_A_JOINING] = { .type = NLA_U32 },
 	[CMIRROR_A_RETRY] = { .type = NLA_U32 },
 	[CMIRROR_A_TICK] = { .type = NLA_U64 },
+	[CMIRROR_A_BARRIER] = { .type = NLA_U64 },
 	[CMIRROR_A_SKIPPED_LEGS] = { .type = NLA_U32 },
 	[CMIRROR_A_KEEP_MARKS] = NLA_POLICY_RANGE(NLA_U8, 0, 1),
 };
@@ -401,6 +402,8 @@ static int do_legs(struct genl_info *info, struct cmk_log *log)
 	states.keep_marks = nla_get_u8(info->attrs[CMIRROR_A_KEEP_MARKS]);
 	if (info->attrs[CMIRROR_A_TICK])
 		states.tick_done = nla_get_u64(info->attrs[CMIRROR_A_TICK]);
+	if (info->attrs[CMIRROR_A_BARRIER])
+		states.barrier = nla_get_u64(info->attrs[CMIRROR_A_BARRIER]);
 	if (!states_are_valid(log, &states)) {
 		GENL_SET_ERR_MSG(info, "the leg states do not fit the table");
 		return -EINVAL;

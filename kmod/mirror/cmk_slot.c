@@ -197,7 +197,8 @@ static void durable_update(struct cmk_log *log, const struct cmk_page *page)
 static void page_waiters_wake(struct cmk_log *log, struct cmk_page *page)
 {
 	page_note(page);
-	if (page->is_wanted || log->states.joining)	/* else it only delays the waiting write */
+	/* Otherwise it only delays the waiting write. */
+	if (page->is_wanted || log->states.joining || log->states.barrier)
 		cmk_clerk_wake(log);
 	if (log->frontend->page_written)
 		log->frontend->page_written(log);
@@ -214,7 +215,7 @@ static void page_write_done(struct cmk_log *log, struct cmk_page *page)
 	if (!(copies & ~page->reached_legs)) {
 		page->tries = 0;
 		page->durable_gen = page->inflight_gen;
-		page->durable_join_gen = page->inflight_join_gen;
+		page->durable_io_gen = page->inflight_io_gen;
 		durable_update(log, page);
 	} else if (copies & ~page->failed_legs) {
 		page->is_wanted = true;
@@ -318,7 +319,7 @@ static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool is
 		page->is_wanted = false;
 		page->is_inflight = true;
 		page->inflight_gen = page->set_gen;
-		page->inflight_join_gen = log->states.join_gen;
+		page->inflight_io_gen = log->states.io_gen;
 		page->pending_legs = cmk_written(log) & log->log_legs;
 		page->reached_legs = 0;
 		page->failed_legs = 0;
@@ -391,9 +392,20 @@ bool cmk_pages_are_rewritten(const struct cmk_log *log)
 	u32 i;
 
 	for (i = 0; i < log->page_count; i++)
-		if (log->page[i].durable_join_gen != log->states.join_gen)
+		if (cmk_gen_before(log->page[i].durable_io_gen, log->states.join_gen))
 			return false;
 	return true;
+}
+
+bool cmk_has_older_page(const struct cmk_log *log, u32 io_gen)
+{
+	u32 i;
+
+	for (i = 0; i < log->page_count; i++)
+		if (log->page[i].is_inflight &&
+		    cmk_gen_before(log->page[i].inflight_io_gen, io_gen))
+			return true;
+	return false;
 }
 
 bool cmk_pages_retry(const struct cmk_log *log, unsigned long *when)

@@ -161,6 +161,8 @@ static int put_flushed(struct sk_buff *skb, const struct cmk_log *log)
 
 static int put_state(struct sk_buff *skb, struct cmk_log *log)
 {
+	u64 passed = log->ask & CMIRROR_ASK_BARRIER ? log->states.barrier : 0;
+
 	if (nla_put_u64_64bit(skb, CMIRROR_A_LUID, log->luid, CMIRROR_A_PAD) ||
 	    nla_put_u8(skb, CMIRROR_A_STATE, log->state) ||
 	    nla_put_u32(skb, CMIRROR_A_ASK, log->ask) ||
@@ -172,6 +174,7 @@ static int put_state(struct sk_buff *skb, struct cmk_log *log)
 	    (nla_put_u32(skb, CMIRROR_A_FAILED_LEGS, log->states.failed) ||
 	     nla_put(skb, CMIRROR_A_LEG_ERRORS, sizeof(log->states.error), log->states.error) ||
 	     nla_put_u64_64bit(skb, CMIRROR_A_TICK, log->states.tick_asked, CMIRROR_A_PAD) ||
+	     nla_put_u64_64bit(skb, CMIRROR_A_BARRIER, passed, CMIRROR_A_PAD) ||
 	     nla_put_u32(skb, CMIRROR_A_JOINED_LEGS, log->states.joined)))
 		return -EMSGSIZE;
 	if (log->ask & CMIRROR_ASK_REGION &&

@@ -278,7 +278,7 @@ bool cmk_work_next(struct cmk_log *log, u64 *region)
 	claim->next = *region + 1;
 	at->claim_id = claim->id;
 	at->region = *region;
-	at->join_gen = log->states.join_gen;
+	at->io_gen = log->states.io_gen;
 	return true;
 }
 
@@ -310,7 +310,7 @@ bool cmk_work_done(struct cmk_log *log, u64 region, bool ok)
 		log->stats.copied++;
 	}
 	at->claim_id = 0;
-	if (at->join_gen != log->states.join_gen)
+	if (at->io_gen != log->states.io_gen)
 		cmk_clerk_wake(log);
 	cmk_claims_look(log);
 	return true;

@@ -60,7 +60,7 @@ static void write_add(struct cmk_log *log, struct cmk_write *write)
 	u32 r;
 
 	list_add(&write->list, &write->inflight->writes);
-	write->join_gen = smp_load_acquire(&log->states.join_gen);	/* see join_begin() */
+	write->io_gen = smp_load_acquire(&log->states.io_gen);	/* see join_begin() */
 	for (r = write->lo; r < write->hi; r++) {
 		if (!test_bit(r, log->recent))	/* keeps the cache line shared */
 			set_bit(r, log->recent);
@@ -93,6 +93,16 @@ void cmk_write_start(struct cmk_log *log, struct cmk_write *write)
 	log->stats.writes++;
 }
 
+void cmk_flush_start(struct cmk_log *log, struct cmk_write *write)
+{
+	unsigned long flags;
+
+	write->inflight = raw_cpu_ptr(log->inflight);
+	spin_lock_irqsave(&write->inflight->lock, flags);
+	write_add(log, write);
+	spin_unlock_irqrestore(&write->inflight->lock, flags);
+}
+
 bool cmk_write_end(struct cmk_log *log, struct cmk_write *write)
 {
 	unsigned long flags;
@@ -101,7 +111,7 @@ bool cmk_write_end(struct cmk_log *log, struct cmk_write *write)
 	list_del(&write->list);
 	spin_unlock_irqrestore(&write->inflight->lock, flags);
 	if (cmk_any_set(log->frozen, write->lo, write->hi) ||
-	    write->join_gen != READ_ONCE(log->states.join_gen))
+	    write->io_gen != READ_ONCE(log->states.io_gen))
 		cmk_clerk_wake(log);
 	return cmk_any_set(log->copying, write->lo, write->hi);
 }
@@ -125,7 +135,7 @@ void cmk_dirty_refresh(struct cmk_log *log, u64 lo, u64 hi)
 	}
 }
 
-bool cmk_has_older_write(struct cmk_log *log)
+bool cmk_has_older_write(struct cmk_log *log, u32 io_gen)
 {
 	const struct cmk_write *write;
 	bool is_found = false;
@@ -136,7 +146,7 @@ bool cmk_has_older_write(struct cmk_log *log)
 
 		spin_lock(&inflight->lock);
 		list_for_each_entry(write, &inflight->writes, list)
-			is_found |= write->join_gen != log->states.join_gen;
+			is_found |= cmk_gen_before(write->io_gen, io_gen);
 		spin_unlock(&inflight->lock);
 	}
 	return is_found;

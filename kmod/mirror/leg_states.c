@@ -9,7 +9,8 @@
 
 void cmk_states_reset(struct cmk_log *log)
 {
-	log->states = (struct cmk_leg_states){ .join_gen = log->states.join_gen, .tick_asked = 1 };
+	log->states = (struct cmk_leg_states){ .io_gen = log->states.io_gen, .tick_asked = 1 };
+	cmk_ask_over(log, CMIRROR_ASK_BARRIER);
 	if (!cmk_has_leg_states(log))
 		log->states.written = BIT(CMK_LEGS_MAX) - 1;
 }
@@ -34,11 +35,26 @@ void cmk_states_ask_tick(struct cmk_log *log)
 		cmk_ask(log, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
 }
 
+static u32 io_gen_advance(struct cmk_leg_states *states)
+{
+	/* A write that sees the new generation also sees a new leg (write_add()). */
+	smp_store_release(&states->io_gen, states->io_gen + 1);
+	return states->io_gen;
+}
+
 static void join_begin(struct cmk_log *log)
 {
-	/* A write that sees the new generation also sees the new leg (write_add()). */
-	smp_store_release(&log->states.join_gen, log->states.join_gen + 1);
+	log->states.join_gen = io_gen_advance(&log->states);
 	cmk_pages_rewrite(log);
+}
+
+static void barrier_set(struct cmk_log *log, u64 id)
+{
+	if (log->states.barrier == id)
+		return;
+	log->states.barrier = id;
+	log->states.barrier_gen = io_gen_advance(&log->states);
+	cmk_ask_over(log, CMIRROR_ASK_BARRIER);
 }
 
 void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 retry)
@@ -59,6 +75,7 @@ void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 re
 	if (!to->tick_done || to->tick_done > states->tick_done)
 		states->tick_done = min(to->tick_done, states->tick_asked);
 	cmk_states_tell_tick(log);
+	barrier_set(log, to->barrier);
 	if (changed)
 		cmk_pages_note_states(log);
 	if (has_new_leg)
@@ -95,27 +112,51 @@ void cmk_states_fail_with(struct cmk_log *log, u32 leg_nr, blk_status_t status)
 		log->states.error[leg_nr] = blk_status_to_errno(status);
 }
 
-static bool has_older_copy(const struct cmk_log *log)
+static bool has_older_data_io(struct cmk_log *log, u32 io_gen)
 {
 	u32 i;
 
 	for (i = 0; i < log->copies_max; i++)
-		if (log->assigned[i].claim_id && log->assigned[i].join_gen != log->states.join_gen)
+		if (log->assigned[i].claim_id && cmk_gen_before(log->assigned[i].io_gen, io_gen))
 			return true;
-	return false;
+	return cmk_has_older_write(log, io_gen);
 }
 
-void cmk_states_check_join(struct cmk_log *log)
+static void join_check(struct cmk_log *log)
 {
 	struct cmk_leg_states *states = &log->states;
 	u32 waiting = states->joining & ~states->joined & ~states->failed;
 
 	if (!waiting || !cmk_is_live(log))
 		return;
-	if (!cmk_pages_are_rewritten(log) || cmk_has_older_write(log) || has_older_copy(log))
+	if (!cmk_pages_are_rewritten(log) || has_older_data_io(log, states->join_gen))
 		return;
 	states->joined |= waiting;
 	cmk_ask(log, CMIRROR_ASK_LEGS);
+}
+
+static bool has_older_io(struct cmk_log *log, u32 io_gen)
+{
+	if ((log->batch_flushing || log->flushing_id) &&
+	    cmk_gen_before(log->states.flush_gen, io_gen))
+		return true;
+	return cmk_has_older_page(log, io_gen) || has_older_data_io(log, io_gen);
+}
+
+/* I/O that has met a failed leg ends only after the cluster's decision, so it is not awaited. */
+static void barrier_check(struct cmk_log *log)
+{
+	const struct cmk_leg_states *states = &log->states;
+
+	if (states->barrier && !(log->ask & CMIRROR_ASK_BARRIER) &&
+	    (states->failed || !has_older_io(log, states->barrier_gen)))
+		cmk_ask(log, CMIRROR_ASK_BARRIER);
+}
+
+void cmk_states_check_older_io(struct cmk_log *log)
+{
+	join_check(log);
+	barrier_check(log);
 }
 
 bool cmk_states_keep_marks(const struct cmk_log *log)

@@ -59,8 +59,7 @@ bool cmk_scatter_postpones_batch(struct cmk_log *log)
 		       scatter->postponed < POSTPONED_MAX;
 
 	scatter->jumps_seen = jumps;
-	/* A batch that waits for a tick asks again. */
-	scatter->postponed = goes_on ? scatter->postponed + 1 : POSTPONED_MAX;
+	scatter->postponed += goes_on;
 	return goes_on;
 }
 

@@ -269,6 +269,7 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	io->unprobed_legs = 0;
 	io->tries = 0;
 	io->is_started_discard = false;
+	io->has_reported = false;
 	io->was_read_ahead = bio->bi_opf & REQ_RAHEAD;
 	io->writer = current->pid;
 	io->is_from_server = csnap_current_is_server();

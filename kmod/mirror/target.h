@@ -223,6 +223,7 @@ struct target_io {
 	u8 read_leg;
 	u8 unprobed_legs;		/* of a read's failed_legs: they may be dead */
 	u8 tries;			/* that ended in a bad range on every leg */
+	bool has_reported;		/* an error of a leg that passed its test */
 	u64 start_ns;			/* of a timed read, else 0 */
 	unsigned long start_jiffies;	/* of any read, and if @fails_fast */
 	unsigned long sent_jiffies;	/* of a write */

@@ -114,6 +114,7 @@ static void write_probe(struct target_io *io)
 	u32 dead = reserved | cmk_probe_dead_legs(io->target, suspects, target_io_sector(io), true);
 	bool is_bad_range = !dead && io->failed_legs == target_io_missing(io) &&
 			    ++io->tries >= BAD_RANGE_TRIES;
+	bool has_several_legs = hweight32(cmk_written(log) & log->data_legs) > 1;
 
 	spin_lock_irq(&log->lock);
 	write_report(io, dead);
@@ -121,8 +122,13 @@ static void write_probe(struct target_io *io)
 	 * The legs may have taken different parts of it. The cluster cannot drop all current legs,
 	 * so it has them tried again and resynchronizes this node's dirty regions.
 	 */
-	if (is_bad_range && hweight32(cmk_written(log) & log->data_legs) > 1)
+	if (is_bad_range && has_several_legs)
 		write_report(io, io->failed_legs);
+	/* This may have been the one error with which an array reports a lost cache. */
+	if (io->bio->bi_opf & REQ_FUA && suspects && has_several_legs && !io->has_reported) {
+		write_report(io, suspects);
+		io->has_reported = true;
+	}
 	spin_unlock_irq(&log->lock);
 	if (is_bad_range)
 		cmk_write_complete(io, cmk_legs_error(io));

@@ -40,7 +40,7 @@ static void inflight_leave(struct target_io *io)
 {
 	struct target *target = io->target;
 
-	if (has_regions(io) && cmk_write_end(target->log, &io->write))
+	if (cmk_write_end(target->log, &io->write))
 		queue_work(target->wq, &target->copy_work);
 }
 
@@ -226,8 +226,10 @@ static enum verdict judge(struct target_io *io)
 
 	if (io->failed_legs || !log_is_usable(log))
 		return hold(io, true);
-	if (!has_regions(io))
+	if (!has_regions(io)) {
+		cmk_flush_start(log, write);
 		return IO_SUBMIT;
+	}
 	if (is_held(log, write))
 		return hold(io, false);
 	cmk_mark_range(log, write->lo, write->hi);
@@ -261,9 +263,7 @@ static void write_slow(struct target_io *io)
 
 void cmk_map_write(struct target_io *io)
 {
-	struct cmk_log *log = io->target->log;
-
-	if (has_regions(io) ? cmk_write_try_start(log, &io->write) : log_is_usable(log))
+	if (has_regions(io) && cmk_write_try_start(io->target->log, &io->write))
 		cmk_write_submit(io);
 	else
 		write_slow(io);

@@ -118,9 +118,11 @@
  *	LEG_ERRORS has its negative errno, or 0 if that is unknown. Older modules leave it out.
  *	No used mark is cleared while KEEP_MARKS is 1 or there are FAILED_LEGS.
  *	TICK is optional; a module whose GET has none rejects it. GET's TICK is 1 after a resume,
- *	and grows when a batch of clears begins to wait after writes. While it is above the highest
- *	TICK given here, no used mark is cleared. ASK_TICK comes only around a batch of clears, or
- *	when it is over CMIRROR_TICK_BATCHES above. Without TICK, clears do not wait.
+ *	and grows after writes, and after the flush for a batch of clears. While it is above the
+ *	highest TICK given here, no used mark is cleared. ASK_TICK comes only around such a batch,
+ *	or when it is over CMIRROR_TICK_BATCHES above. Without TICK, clears do not wait.
+ *	BARRIER is optional in the same way. GET's BARRIER is 0, and repeats this one (ASK_BARRIER)
+ *	once all writes, flushes and copies from before it have ended, or there are FAILED_LEGS.
  *	A JOINING leg is in JOINED_LEGS (one NEWS) once all I/O from before it was JOINING has
  *	ended, and every slot page has been written to it.
  *	A copy is never held, because other nodes wait for it. This node's claims are cut when a leg
@@ -207,6 +209,7 @@ enum cmirror_attr {
 	CMIRROR_A_SKIPPED_LEGS,	/* u32: bit i is leg i */
 	CMIRROR_A_LEG_ERRORS,	/* binary: s32 for each leg */
 	CMIRROR_A_TICK,		/* u64 */
+	CMIRROR_A_BARRIER,	/* u64 */
 	__CMIRROR_A_END
 };
 
@@ -256,6 +259,7 @@ enum cmirror_op {
 #define CMIRROR_ASK_TICK	0x2000U	/* TICK: advance the generation; over with LEGS */
 #define CMIRROR_ASK_TICK_NOW	0x4000U	/* with ASK_TICK: do not wait for another node's */
 #define CMIRROR_ASK_REGION	0x8000U	/* REGION: a read waits for its copy */
+#define CMIRROR_ASK_BARRIER	0x10000U	/* BARRIER is passed; over when that changes */
 
 /* Since the table was loaded. */
 struct cmirror_stats {

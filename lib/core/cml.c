@@ -55,7 +55,7 @@ static int memory_init(struct cml *log)
 		r = cml_recent_alloc(&log->recent, log->region_count);
 	if (!r)
 		r = bits_alloc(&log->oos, log->region_count);
-	if (!r && legs_ticks(log))
+	if (!r && cml_has_legs(log))
 		r = bits_alloc(&log->legs.copied.regions, log->region_count);
 	if (!r && log->cfg.is_core)
 		r = bits_alloc(&log->keep.told, log->region_count);

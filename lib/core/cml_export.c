@@ -68,6 +68,8 @@ void cml_leave_start(struct cml *log)
 	step_set(log, CML_LEAVE_FLUSH);
 	if (log->mark_count)
 		legs_tick_ask(log);
+	legs_suspect(log, log->legs.run.missed.suspects);
+	log->legs.run.missed.suspects = 0;
 	if (!log->mark_count || !log->legs_known)
 		return;
 	log->leave.flush_id = cml_flush_legs(log);
@@ -156,12 +158,7 @@ static bool slot_is_written(const struct cml *log)
 
 static bool is_alone(const struct cml *log)
 {
-	uint32_t i;
-
-	for (i = 0; i < CMN_NODES_MAX; i++)
-		if (log->mem[i].is_used && log->mem[i].nodeid != log->cmn->cfg.nodeid)
-			return false;
-	return true;
+	return !cml_has_other_member(log);
 }
 
 static bool is_last(const struct cml *log)

@@ -161,6 +161,7 @@ struct cml_io {
 	enum cml_io_kind kind;
 	bool is_write;
 	bool is_late; /* it is done, but a copy that it no longer needs still has its page */
+	bool is_old;  /* a write from before this generation of the legs */
 	uint32_t arg;
 	uint32_t gen; /* MERGE_READ, MERGE_CLEAR: of which merge */
 	uint32_t tries;
@@ -872,6 +873,7 @@ uint32_t cml_slot_of(const struct cml *log,
 /* And does as such: not while it hands over. */
 bool cml_is_coordinator(const struct cml *log);
 uint32_t cml_unproven_count(const struct cml *log);
+bool cml_has_other_member(const struct cml *log);
 bool cml_transfer_open(const struct cml *log);
 void cml_join_deliver(struct cml *log, const struct wire_msg *msg, bool is_first);
 void cml_again_deliver(struct cml *log, const struct wire_msg *msg);

@@ -181,6 +181,7 @@ static void submit_to(struct cml *log, struct cml_io *io, uint32_t copies)
 
 	CM_ASSERT(!log->cfg.is_core && copies);
 	io->retry_ms = 0;
+	io->is_old = false;
 	io->sent = io->pending = copies;
 	for_each_leg(nr, copies) {
 		fx.leg = nr;

@@ -38,6 +38,14 @@ bool cml_is_whole(const struct cml *log)
 	return mem && mem->is_whole;
 }
 
+bool cml_has_other_member(const struct cml *log)
+{
+	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
+		if (mem->is_used && mem->nodeid != log->cmn->cfg.nodeid)
+			return true;
+	return false;
+}
+
 bool cml_transfer_open(const struct cml *log)
 {
 	uint32_t i;

@@ -244,6 +244,7 @@ uint64_t cml_flush_legs(struct cml *log)
 
 	fx.legs = legs_written(legs_states(log)) & log->legs.set.images;
 	fx.id = ++log->flush_id_last;
+	log->legs.barrier.flushes++;
 	log->stats.leg_flushes++;
 	log->cmn->emit(log->cmn->host, &fx);
 	return fx.id;
@@ -408,6 +409,7 @@ static void flush_failed(struct cml *log, uint64_t id, int result)
 
 void cml_legs_flushed(struct cml *log, uint64_t id, int result)
 {
+	legs_barrier_flushed(log, id);
 	flush_failed(log, id, result);
 	if (log->batch_flushing && id == log->batch_flush_id) {
 		batch_end(log, !result);
@@ -416,6 +418,7 @@ void cml_legs_flushed(struct cml *log, uint64_t id, int result)
 	if (log->leave.step == CML_LEAVE_FLUSH && id == log->leave.flush_id) {
 		log->leave.is_flushed = !result;
 		log->leave.flush_id = 0;
+		legs_tick_ask(log);	/* another node may have got the error */
 		return;
 	}
 	work_flushed(log, id, result);

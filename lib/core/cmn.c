@@ -409,6 +409,9 @@ static void step(struct cmn *cmn, const struct cmn_event *ev)
 	case CMN_EV_PV_READ:
 		pv_poll_read_done(cmn, (uint32_t)ev->id, ev->result);
 		break;
+	case CMN_EV_PV_ERROR:
+		pv_error_send(cmn, (uint32_t)ev->id);
+		break;
 	case CMN_EV_FOREIGN_STORED:
 		legs_delegation_stored(cmn, ev->summary);
 		break;

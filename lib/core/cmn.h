@@ -274,6 +274,7 @@ enum cmn_ev_type {
 	 * WIRE_BLOB_MAX). A last event has @len_bytes 0 and a @result. */
 	CMN_EV_MARKS_FETCHED,
 	CMN_EV_PV_READ,		/* @id, @result of a READ_PV */
+	CMN_EV_PV_ERROR,	/* another program's flush of PV @id has failed, but it answers */
 	CMN_EV_FOREIGN_STORED,	/* the @summary of a FOREIGN_WITNESS is durable; no @log */
 	CMN_EV_TIMER, /* cmn_deadline_ms() has come */
 };

@@ -47,7 +47,7 @@ uint32_t legs_stale(const struct cml *log)
 	return legs_states(log)->returned & log->legs.set.images;
 }
 
-void legs_change_send(struct cml *log, enum wire_leg_op op, uint32_t legs)
+uint64_t legs_change_send(struct cml *log, enum wire_leg_op op, uint32_t legs)
 {
 	struct wire_msg msg = { .type = WIRE_LEG_CHANGE };
 
@@ -55,7 +55,7 @@ void legs_change_send(struct cml *log, enum wire_leg_op op, uint32_t legs)
 		.op = (uint8_t)op, .legs = (uint16_t)legs, .gen = legs_states(log)->gen,
 		.oos_gen = log->oos_gen, .time_s = log->cmn->time_s,
 	};
-	cmn_send(log->cmn, log, &msg);
+	return cmn_send(log->cmn, log, &msg);
 }
 
 static void announce(struct cml *log, uint32_t nr, const struct wire_msg *msg)
@@ -85,6 +85,7 @@ static void changed(struct cml *log, const struct leg_states *old, const struct 
 
 	run->is_committed = run->tick.is_only_change = run->tick.allows_claims = false;
 	log->legs.copied.new_lo = log->legs.copied.new_hi = 0;
+	legs_barrier_begin(log);
 	if (msg->u.leg_change.op == WIRE_LEG_TICK)
 		legs_tick_delivered(log);
 	run->skipped &= ~back;
@@ -127,10 +128,15 @@ static void cut_off_note(struct cml *log, struct cml_mem *sender, uint32_t legs)
 {
 	if (legs_states(log)->current & log->legs.set.images & ~legs)
 		return;
-	if (log->cmn->now_ms >= sender->cut_off_until_ms)
+	if (log->cmn->now_ms >= sender->cut_off_until_ms) {
 		cmn_journal(log->cmn, log, CMN_LG_WARN,
 			    "node %u reaches no current leg and holds its I/O; restore its paths",
 			    sender->nodeid);
+		/* These legs cannot fail, but may have lost the writes of any node. */
+		if (legs_are_several(legs_states(log)->live & log->legs.set.images) &&
+		    sender->nodeid != log->cmn->cfg.nodeid)
+			log->legs.run.missed.doubts++;
+	}
 	sender->cut_off_until_ms = log->cmn->now_ms + CUT_OFF_MS;
 }
 
@@ -232,6 +238,8 @@ void legs_deliver(struct cml *log, const struct wire_msg *msg)
 
 	if (!cml_has_legs(log) || !sender || !sender->is_whole)
 		return;
+	if (msg->sender == log->cmn->cfg.nodeid)
+		legs_tick_message_delivered(log, msg->seq);
 	if (msg->type == WIRE_LEG_CHANGE)
 		change_deliver(log, sender, msg);
 	else if (msg->type == WIRE_LEG_COMMIT)

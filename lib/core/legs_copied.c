@@ -12,7 +12,7 @@ void legs_copied_add(struct cml *log, uint64_t region_nr)
 {
 	struct legs_copied *copied = &log->legs.copied;
 
-	if (!legs_ticks(log))
+	if (!cml_has_legs(log))
 		return;
 	copied->count += !bits_test_and_set(&copied->regions, region_nr);
 	if (!copied->new_hi || region_nr < copied->new_lo)
@@ -23,7 +23,7 @@ void legs_copied_add(struct cml *log, uint64_t region_nr)
 
 bool legs_copied_await_tick(const struct cml *log)
 {
-	return log->legs.copied.count && !legs_track_missed(log);
+	return log->legs.copied.count && !legs_keep_marks(log);
 }
 
 static void range_forget(struct cml *log, uint64_t lo, uint64_t hi)

@@ -6,10 +6,12 @@
  *	legs_change.c	the replicated states: deliveries, and what follows from the states
  *	legs_equal.c	whether a copy can leave out the current legs
  *	legs_member.c	every member: tells its kernel, acknowledges
+ *	legs_barrier.c	what it awaits before it acknowledges
  *	legs_delegate.c	has another node store a witness record
  *	legs_report.c	every member: reports its errors, or yields
  *	legs_dispute.c	whether other members need the legs that fail here
  *	legs_poll.c	the test writes that tell so
+ *	pv_errors.c	errors that concern all mirrors on a PV
  *	legs_missed.c	every member: sets its dirty regions out of sync
  *	legs_tick.c	every member: advances the generation after writes
  *	legs_copied.c	every member: remembers copies until then
@@ -50,6 +52,7 @@ struct legs_member {
 	bool is_witness_old;	/* it lacks the commit of a TICK */
 	struct kmod_legs pushed;
 	uint32_t kernel_joined;
+	uint64_t kernel_barrier;	/* that the module has passed */
 	bool has_looked;
 	struct wire_leg_ack acked;
 	uint64_t acked_view;	/* 0 = say it again */
@@ -58,6 +61,7 @@ struct legs_member {
 struct legs_tests {
 	uint32_t wanted;	/* legs whose test write has yet to start */
 	uint32_t passed;	/* since this member's last error */
+	uint32_t unexplained;	/* legs whose error may mean a lost cache, until their test */
 	uint64_t asked_view;
 	/* The last LEG_POLL */
 	uint64_t view, since_ms;
@@ -69,6 +73,7 @@ struct legs_missed {
 	/* Counts errors after which dirty regions may differ although no leg has failed. */
 	uint64_t doubts, doubts_sent;
 	uint64_t doubts_seq;	/* of the last OOS_SET for them */
+	uint32_t suspects, pass_suspects;	/* legs that have failed if there are dirty bits */
 	uint64_t due_ms, retry_ms;
 	uint64_t seq;		/* of the last OOS_SET */
 	bool is_intact;		/* the pass under way has left nothing out */
@@ -104,20 +109,29 @@ struct legs_tick {
 	bool is_uncommitted;
 	bool is_only_change;
 	bool allows_claims;	/* replicated; ends with any change of the members */
-	uint64_t serves;	/* legs_ticks.asked at its delivery */
+	uint64_t serves;	/* legs_ticks.ordered at its delivery */
 };
 
 /* Counts of this node's requests for a TICK. */
 struct legs_ticks {
 	uint64_t asked, done;
+	/* Of those asked before our last message, which has this seq, was sent and delivered. */
+	uint64_t sent, sent_seq, ordered;
 	uint64_t asked_ms;			/* since when one is owed */
 	bool is_urgent;				/* a batch of clears waits */
 	bool kernel_asks;			/* an older module does not */
 	uint64_t kernel_asked, kernel_done;	/* CMIRROR_A_TICK of the running table */
 };
 
+/* Of cmirrord's own flushes. */
+struct legs_barrier {
+	uint32_t flushes, old_flushes;	/* in flight; and from before this generation */
+	uint64_t last_old_flush;
+	bool kernel_has;		/* an older module has none */
+};
+
 struct legs_copied {
-	struct bits regions;	/* allocated if legs_ticks() */
+	struct bits regions;	/* allocated in format 2 */
 	uint64_t count;
 	uint64_t new_lo, new_hi;	/* encloses those of this generation */
 };
@@ -172,6 +186,8 @@ struct cml_legs {
 	struct legs_failure failure[LEGS_MAX];
 	struct legs_run run;
 	struct legs_ticks ticks;
+	struct legs_barrier barrier;
+	uint64_t pv_quiet_until_ms[LEGS_MAX];
 	struct legs_copied copied;
 	struct legs_open open;
 	struct legs_backoff backoff[LEGS_MAX];
@@ -202,7 +218,7 @@ static inline uint32_t legs_record_arg_leg(uint32_t arg)
 void legs_pump(struct cml *log);
 void legs_event(struct cml *log, const struct cmn_event *ev);
 void legs_deliver(struct cml *log, const struct wire_msg *msg);
-void legs_change_send(struct cml *log, enum wire_leg_op op, uint32_t legs);
+uint64_t legs_change_send(struct cml *log, enum wire_leg_op op, uint32_t legs);	/* its seq */
 uint64_t legs_deadline_ms(const struct cml *log);
 /* A failed leg is still written. */
 bool legs_is_removing(const struct cml *log);
@@ -230,6 +246,17 @@ bool legs_witness(struct cml *log);
 void legs_witness_done(struct cml *log, int result);
 void legs_kernel_start(struct cml *log);
 void legs_kernel_look(struct cml *log, const struct kmod_look *look);
+
+/* ---- legs_barrier.c ---- */
+void legs_barrier_begin(struct cml *log);	/* at each new generation */
+void legs_barrier_flushed(struct cml *log, uint64_t id);
+uint64_t legs_barrier_for_kernel(const struct cml *log);	/* 0 = none */
+bool legs_barrier_is_passed(const struct cml *log);
+
+/* ---- pv_errors.c ---- */
+void pv_error_send(struct cmn *cmn, uint32_t pv);
+void pv_error_of_leg(struct cml *log, uint32_t nr);
+void pv_error_deliver(struct cmn *cmn, uint32_t pv);
 
 /* ---- legs_delegate.c ---- */
 /* Once the local write has ended. Returns whether this node may go on. */
@@ -283,14 +310,14 @@ void legs_tested_deliver(struct cml *log, struct cml_mem *sender, const struct w
 bool legs_track_missed(const struct cml *log);
 /* No dirty bit of an in-sync region may be cleared. */
 bool legs_keep_marks(const struct cml *log);
+/* These legs may have lost their caches, which fails them if this node has dirty bits. */
+void legs_suspect(struct cml *log, uint32_t legs);
 /* @is_applied: all new I/O of this node follows the present states. */
 void legs_missed_pump(struct cml *log, bool is_applied);
 void legs_missed_send(struct cml *log, uint64_t first, const uint8_t *bits, size_t len_bytes);
 void legs_marks_fetched(struct cml *log, const struct cmn_event *ev);
 
 /* ---- legs_tick.c ---- */
-/* The log has several copies, so a restored one can be recognized. */
-bool legs_ticks(const struct cml *log);
 /* Every change of the leg states is committed; a TICK changes none. */
 bool legs_are_settled(const struct cml *log);
 /* Writes have ended. No dirty bit of an in-sync region may be cleared while a TICK is owed. */
@@ -300,6 +327,10 @@ bool legs_tick_is_owed(const struct cml *log);
 bool legs_tick_demand(struct cml *log);
 void legs_tick_kernel_start(struct cml *log);
 void legs_tick_kernel_look(struct cml *log, const struct kmod_look *look);
+/* Only a TICK that is ordered after one of our messages can serve what we asked before it. */
+bool legs_tick_needs_message(const struct cml *log);
+void legs_tick_message_sent(struct cml *log, uint64_t seq);
+void legs_tick_message_delivered(struct cml *log, uint64_t seq);
 void legs_tick_delivered(struct cml *log);
 void legs_tick_committed(struct cml *log);	/* at every commit */
 /* UINT64_MAX = never. */

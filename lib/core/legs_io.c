@@ -54,14 +54,6 @@ uint32_t legs_io_next_read(const struct cml *log, const struct cml_io *io)
 	return left & leg_bit(leg_next(left, 0));
 }
 
-static bool has_other_member(const struct cml *log)
-{
-	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
-		if (mem->is_used && mem->nodeid != log->cmn->cfg.nodeid)
-			return true;
-	return false;
-}
-
 enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies, int error)
 {
 	struct legs_run *run = &log->legs.run;
@@ -82,5 +74,5 @@ enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies, int err
 	if (log->log_failed || log->own_drop || log->leave.is_answered)
 		return LEGS_IO_FAILED;
 	/* After a yield the copies stay, so a coordinator has to hand over. */
-	return legs_has_yielded(log) && has_other_member(log) ? LEGS_IO_FAILED : LEGS_IO_HELD;
+	return legs_has_yielded(log) && cml_has_other_member(log) ? LEGS_IO_FAILED : LEGS_IO_HELD;
 }

@@ -40,10 +40,11 @@ static void kernel_update(struct cml *log, uint32_t retry)
 	push.legs = (struct kmod_legs){ .written = legs_written(states), .current = states->current,
 					.joining = states->joining, .retry = retry,
 					.keep_marks = legs_keep_marks(log),
-					.tick = log->legs.ticks.kernel_done };
+					.tick = log->legs.ticks.kernel_done,
+					.barrier = legs_barrier_for_kernel(log) };
 	if (!retry && old->written == push.legs.written && old->current == push.legs.current &&
 	    old->joining == push.legs.joining && old->keep_marks == push.legs.keep_marks &&
-	    old->tick == push.legs.tick)
+	    old->tick == push.legs.tick && old->barrier == push.legs.barrier)
 		return;
 	member->kernel_joined &= old->joining & states->joining;
 	member->pushed = push.legs;
@@ -58,6 +59,7 @@ void legs_kernel_start(struct cml *log)
 		return;
 	run->member.pushed = (struct kmod_legs){ 0 };
 	run->member.has_looked = false;
+	run->member.kernel_barrier = 0;
 	run->missed.rewrite_gen = 0;
 	legs_tick_kernel_start(log);
 	kernel_update(log, 0);
@@ -70,12 +72,14 @@ void legs_kernel_look(struct cml *log, const struct kmod_look *look)
 	if (!cml_has_legs(log))
 		return;
 	legs_tick_kernel_look(log, look);
+	log->legs.barrier.kernel_has = look->has_barriers;
 	if (log->km.luid == look->luid || (look->ask & CMIRROR_ASK_STOP))
 		for_each_leg(nr, look->failed_legs)
 			legs_error(log, leg_bit(nr), look->leg_error[nr]);
 	if (log->km.luid != look->luid)
 		return;
 	member->has_looked = true;
+	member->kernel_barrier = look->barrier;
 	member->kernel_joined = look->joined_legs & member->pushed.joining;
 }
 
@@ -136,25 +140,33 @@ uint32_t legs_returnable(const struct cml *log)
 	return member->reachable & ~legs_written(legs_states(log)) & ~cml_io_late_copies(log);
 }
 
+static bool is_news(const struct cml *log, const struct wire_leg_ack *ack)
+{
+	const struct legs_run *run = &log->legs.run;
+	const struct wire_leg_ack *old = &run->member.acked;
+
+	/* While all is well, nobody waits for it. */
+	if (run->is_committed && !run->states.joining &&
+	    run->states.live == leg_set_all(&log->legs.set))
+		return false;
+	return run->member.acked_view != log->cmn->view_nr || old->gen != ack->gen ||
+	       old->reachable != ack->reachable || old->is_joined != ack->is_joined;
+}
+
 static void acknowledge(struct cml *log)
 {
 	struct wire_msg msg = { .type = WIRE_LEG_ACK };
 	struct legs_run *run = &log->legs.run;
-	struct wire_leg_ack *ack = &msg.u.leg_ack, *old = &run->member.acked;
+	struct wire_leg_ack *ack = &msg.u.leg_ack;
 
 	ack->gen = run->states.gen;
 	ack->reachable = (uint16_t)legs_returnable(log);
 	ack->is_joined = run->missed.joined_gen == ack->gen;
-	/* While all is well, nobody waits for it. */
-	if (run->is_committed && !run->states.joining &&
-	    run->states.live == leg_set_all(&log->legs.set))
+	if (!(is_news(log, ack) || legs_tick_needs_message(log)) || !legs_barrier_is_passed(log))
 		return;
-	if (run->member.acked_view == log->cmn->view_nr && old->gen == ack->gen &&
-	    old->reachable == ack->reachable && old->is_joined == ack->is_joined)
-		return;
-	*old = *ack;
+	run->member.acked = *ack;
 	run->member.acked_view = log->cmn->view_nr;
-	cmn_send(log->cmn, log, &msg);
+	legs_tick_message_sent(log, cmn_send(log->cmn, log, &msg));
 }
 
 void legs_member_pump(struct cml *log)

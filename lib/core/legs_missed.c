@@ -30,7 +30,37 @@ static bool has_doubts(const struct cml *log)
 
 bool legs_keep_marks(const struct cml *log)
 {
-	return legs_track_missed(log) || log->legs.run.member.errors || has_doubts(log);
+	return legs_track_missed(log) || log->legs.run.member.errors || has_doubts(log) ||
+	       log->legs.run.missed.suspects;
+}
+
+/* All nodes have heard of the error, so its test is not to announce it again. */
+static void suspects_fail(struct cml *log, uint32_t legs)
+{
+	legs_error(log, legs, 0);
+	log->legs.run.tests.unexplained &= ~legs;
+}
+
+void legs_suspect(struct cml *log, uint32_t legs)
+{
+	struct legs_missed *missed = &log->legs.run.missed;
+
+	/* A node that leaves cannot wait for a pass. */
+	if (log->leave.step == CML_LEAVE_NONE)
+		missed->suspects |= legs;
+	else if (log->mark_count)
+		suspects_fail(log, legs);
+}
+
+static void suspects_check(struct cml *log, const uint8_t *bits, size_t len_bytes)
+{
+	uint32_t legs = log->legs.run.missed.pass_suspects & legs_states(log)->live;
+
+	for (size_t i = 0; legs && i < len_bytes; i++)
+		if (bits[i]) {
+			suspects_fail(log, legs);
+			return;
+		}
 }
 
 /* After an error, a region that is out of sync already must also leave its resync range. */
@@ -60,6 +90,9 @@ static void piece_send(struct cml *log, uint64_t first, const uint8_t *bits, siz
 	struct legs_missed *missed = &log->legs.run.missed;
 	size_t lo = 0, hi = len_bytes;
 
+	suspects_check(log, bits, len_bytes);
+	if (missed->pass_suspects && !legs_track_missed(log) && !has_doubts(log))
+		return;
 	while (lo < hi && !is_news(log, first + lo * 8, bits[lo]))
 		lo++;
 	while (lo < hi && !is_news(log, first + (hi - 1) * 8, bits[hi - 1]))
@@ -84,6 +117,20 @@ static void map_send(struct cml *log, const struct bits *map)
 	}
 }
 
+/* The regions that this node may have copied, and not released yet. */
+static void claims_send(struct cml *log)
+{
+	for (const struct cml_claim *c = log->claim; c < log->claim + CML_CLAIMS_MAX; c++) {
+		uint64_t first = c->lo - c->lo % 8;
+		size_t len_bytes = (c->hi - first + 7) / 8;
+
+		if (!c->id || !c->is_granted || c->nodeid != log->cmn->cfg.nodeid)
+			continue;
+		bits_get_bytes(&log->oos, first, log->cmn->blob_buf, len_bytes);
+		piece_send(log, first, log->cmn->blob_buf, len_bytes);
+	}
+}
+
 static void pass_end(struct cml *log)
 {
 	struct legs_missed *missed = &log->legs.run.missed;
@@ -91,6 +138,7 @@ static void pass_end(struct cml *log)
 	if (!missed->is_intact)
 		return;
 	missed->retry_ms = 0;
+	missed->suspects &= ~missed->pass_suspects;
 	if (missed->doubts_sent != missed->pass_doubts)
 		missed->doubts_seq = missed->seq;
 	missed->doubts_sent = missed->pass_doubts;
@@ -117,14 +165,18 @@ static void pass_start(struct cml *log, uint64_t joined_gen)
 	struct cmn_effect fx = { .type = CMN_FX_FETCH_MARKS, .log = log, .luid = log->km.luid };
 	struct legs_missed *missed = &log->legs.run.missed;
 	uint64_t period_ms = (uint64_t)PASS_MS * log->geom.map_pages;
+	bool may_have_lost = missed->suspects || has_doubts(log);
 
 	missed->is_intact = true;
 	missed->pass_doubts = missed->doubts;
+	missed->pass_suspects = missed->suspects;
 	missed->pass_gen = joined_gen;
 	missed->due_ms = log->cmn->now_ms + (period_ms < PASS_MAX_MS ? period_ms : PASS_MAX_MS);
 	missed->retry_ms = log->cmn->now_ms + CML_DISK_RETRY_MS;
-	if (log->legs.copied.count && legs_track_missed(log))
+	if (log->legs.copied.count && (may_have_lost || legs_track_missed(log)))
 		map_send(log, &log->legs.copied.regions);
+	if (may_have_lost)
+		claims_send(log);
 	if (log->km.luid) {
 		log->legs.is_fetching = true;
 		log->cmn->emit(log->cmn->host, &fx);
@@ -168,7 +220,7 @@ void legs_missed_pump(struct cml *log, bool is_applied)
 			pass_start(log, states->gen);
 		else
 			missed->joined_gen = states->gen;
-	} else if (missed->doubts != missed->doubts_sent ||
+	} else if (missed->doubts != missed->doubts_sent || missed->suspects ||
 		   (legs_track_missed(log) && log->legs.run.is_committed &&
 		    log->cmn->now_ms >= missed->due_ms)) {
 		pass_start(log, 0);

@@ -44,12 +44,15 @@ static void tests_start(struct cml *log, uint32_t legs)
 void legs_tests_pump(struct cml *log)
 {
 	struct legs_tests *tests = &log->legs.run.tests;
+	uint32_t legs = UINT32_MAX;
 
 	if (log->cmn->now_ms >= legs_split_review_ms(log))
 		legs_poll_ask(log);
 	tests->wanted &= legs_testable(log);
-	if (tests->wanted && log->leave.step == CML_LEAVE_NONE)
-		tests_start(log, tests->wanted & ~tests_in_flight(log));
+	if (log->leave.step != CML_LEAVE_NONE)
+		legs = log->leave.step == CML_LEAVE_FLUSH ? tests->unexplained : 0;
+	if (tests->wanted & legs)
+		tests_start(log, tests->wanted & legs & ~tests_in_flight(log));
 }
 
 bool legs_poll_is_valid(const struct cml *log)
@@ -85,10 +88,14 @@ void legs_test_done(struct cml *log, uint32_t nr, int result)
 	if (result || !*cause)
 		*cause = (uint8_t)(result ? leg_cause_of(result) : LEG_CAUSE_REJECTED);
 	result_send(log, (uint16_t)leg_bit(nr), result);
+	if (!result && (tests->unexplained & leg_bit(nr)))
+		pv_error_of_leg(log, nr);
 	if (result)
 		legs_error(log, leg_bit(nr), result);
 	else
 		tests->passed |= leg_bit(nr);
+	tests->unexplained &= ~leg_bit(nr);
+	tests->wanted &= ~leg_bit(nr);	/* its own error needs no further test */
 }
 
 void legs_poll_ask(struct cml *log)

@@ -7,6 +7,7 @@
  */
 #include "lib/core/legs_split.h"
 
+#include <errno.h>
 #include <string.h>
 
 #define CAUSE_MS 1000u	/* the longest wait for the test write that tells the cause */
@@ -14,6 +15,7 @@
 void legs_error(struct cml *log, uint32_t legs, int error)
 {
 	struct legs_member *member = &log->legs.run.member;
+	struct legs_tests *tests = &log->legs.run.tests;
 	uint32_t added = legs & leg_set_all(&log->legs.set) & ~member->errors;
 
 	if (!added)
@@ -24,8 +26,13 @@ void legs_error(struct cml *log, uint32_t legs, int error)
 	member->error_ms = log->cmn->now_ms;
 	for_each_leg(nr, added)
 		member->cause[nr] = (uint8_t)leg_cause_of(error);
-	log->legs.run.tests.passed = 0;
-	log->legs.run.tests.wanted |= (error ? 0 : added) | (legs_testable(log) & ~member->errors);
+	tests->passed = 0;
+	tests->wanted |= legs_testable(log) & ~member->errors;
+	/* The test write tells a lost path from an array that answers again. */
+	if (!error || error == -EIO || leg_cause_of(error) == LEG_CAUSE_REJECTED) {
+		tests->wanted |= added;
+		tests->unexplained |= added & legs_testable(log);
+	}
 }
 
 uint32_t legs_with_cause(const uint8_t cause[LEGS_MAX], uint32_t legs, enum leg_cause wanted)

@@ -4,18 +4,14 @@
  *
  * An array snapshot that lacks the write then has an old leg record, or the bit is still set. A
  * member notes its need when a batch of clears begins to wait. It sends a TICK only if no other
- * member's has come by the time that a bit could go.
+ * member's has come by the time that a bit could go. The module, and a member that leaves, ask
+ * after their flush, so the TICK also brings out the errors of all members (legs_barrier.c).
  */
 #include "lib/core/cml_int.h"
 
 #define TICK_PROTOCOL	6u
 #define DEGRADED_MS	30000u	/* an older clvmd tests a failed leg anew in each generation */
 #define HOT_BATCHES	CMIRROR_TICK_BATCHES	/* a crash must find a recent generation too */
-
-bool legs_ticks(const struct cml *log)
-{
-	return legs_are_several(log->legs.set.logs);
-}
 
 bool legs_are_settled(const struct cml *log)
 {
@@ -26,7 +22,7 @@ void legs_tick_ask(struct cml *log)
 {
 	if (!legs_tick_is_owed(log))
 		log->legs.ticks.asked_ms = log->cmn->now_ms;
-	if (legs_ticks(log))
+	if (cml_has_legs(log))
 		log->legs.ticks.asked++;
 }
 
@@ -47,7 +43,7 @@ void legs_tick_kernel_start(struct cml *log)
 {
 	struct legs_ticks *ticks = &log->legs.ticks;
 
-	ticks->kernel_asked = ticks->kernel_done = ticks->kernel_asks && legs_ticks(log);
+	ticks->kernel_asked = ticks->kernel_done = ticks->kernel_asks && cml_has_legs(log);
 }
 
 void legs_tick_kernel_look(struct cml *log, const struct kmod_look *look)
@@ -66,12 +62,30 @@ void legs_tick_kernel_look(struct cml *log, const struct kmod_look *look)
 
 /* ---- deliveries ---- */
 
+/* Another member may have acknowledged a TICK long before it is delivered here. */
+bool legs_tick_needs_message(const struct cml *log)
+{
+	return log->legs.ticks.sent < log->legs.ticks.asked && cml_has_other_member(log);
+}
+
+void legs_tick_message_sent(struct cml *log, uint64_t seq)
+{
+	log->legs.ticks.sent = log->legs.ticks.asked;
+	log->legs.ticks.sent_seq = seq;
+}
+
+void legs_tick_message_delivered(struct cml *log, uint64_t seq)
+{
+	if (seq >= log->legs.ticks.sent_seq)
+		log->legs.ticks.ordered = log->legs.ticks.sent;
+}
+
 void legs_tick_delivered(struct cml *log)
 {
 	struct legs_tick *tick = &log->legs.run.tick;
 
 	tick->is_only_change = tick->is_uncommitted = true;
-	tick->serves = log->legs.ticks.asked;
+	tick->serves = log->legs.ticks.ordered;
 	/* All members must agree on this, and the state transfer does not carry it. */
 	tick->allows_claims = cmn_version(log->cmn) >= TICK_PROTOCOL;
 	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
@@ -105,7 +119,7 @@ static bool is_needed(const struct cml *log)
 /* An older module or cmirrord clears its dirty bits without asking. */
 static bool is_periodic(const struct cml *log)
 {
-	if (!legs_ticks(log) || !log->cmn->cfg.leg_tick_ms)
+	if (!cml_has_legs(log) || !log->cmn->cfg.leg_tick_ms)
 		return false;
 	return (log->km.luid && !log->legs.ticks.kernel_asks) ||
 	       (cml_is_coordinator(log) && cmn_version(log->cmn) < TICK_PROTOCOL);
@@ -116,6 +130,8 @@ uint64_t legs_tick_due_ms(const struct cml *log)
 	const struct leg_states *states = legs_states(log);
 	uint64_t commit_ms = log->legs.run.tick.commit_ms, sticky_ms = log->cmn->cfg.sticky_ms;
 
+	if (log->leave.flush_id)
+		return UINT64_MAX;
 	if (log->leave.step != CML_LEAVE_NONE)
 		return is_needed(log) && log->leave.step <= CML_LEAVE_DRAIN ? 0 : UINT64_MAX;
 	if (states->joining)	/* a new generation would start the join again */
@@ -147,13 +163,13 @@ void legs_tick_pump(struct cml *log)
 	    !cmn_can_serve(log->cmn) || !can_commit(log) || cml_transfer_open(log))
 		return;
 	run->back.change_view = log->cmn->view_nr;
-	legs_change_send(log, WIRE_LEG_TICK, 0);
+	legs_tick_message_sent(log, legs_change_send(log, WIRE_LEG_TICK, 0));
 }
 
 bool legs_tick_holds_leave(const struct cml *log)
 {
 	const struct legs_member *member = &log->legs.run.member;
 
-	return legs_ticks(log) && can_commit(log) && !member->refused && !legs_has_yielded(log) &&
+	return cml_has_legs(log) && can_commit(log) && !member->refused && !legs_has_yielded(log) &&
 	       (is_needed(log) || member->is_witness_old || log->legs.is_witnessing);
 }

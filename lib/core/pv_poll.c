@@ -118,6 +118,8 @@ void pv_poll_deliver(struct cmn *cmn, const struct wire_msg *msg)
 {
 	if (msg->type == WIRE_PV_POLL)
 		question_deliver(cmn, msg);
+	else if (msg->type == WIRE_PV_TESTED && msg->u.pv_tested.poll == WIRE_PV_UNASKED)
+		pv_error_deliver(cmn, msg->u.pv_tested.pv);
 	else if (msg->type == WIRE_PV_TESTED)
 		answer_deliver(cmn, msg);
 }

@@ -3,13 +3,17 @@
 #include "lib/daemon/pv_links.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
+#include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 
 #define LINK_DIR CM_RUN_DIR "/pv-links"
+#define REPORT_TIMEOUT_S 2
 
 const char *pv_link_path(uint32_t pv, char path[PATH_MAX])
 {
@@ -26,4 +30,26 @@ void pv_link_set(uint32_t pv, const char *device)
 	(void)mkdir(LINK_DIR, 0700);
 	(void)unlink(path);
 	(void)!symlink(device, path);
+}
+
+static void report_if_same(void *ctx, const char *name)
+{
+	uint32_t pv = (uint32_t)strtoul(name, NULL, 16);
+	char path[PATH_MAX], request[CTL_REQ_MAX];
+	const struct stat *device = ctx;
+	struct cm_errmsg ignored;
+	struct stat linked;
+
+	if (stat(pv_link_path(pv, path), &linked) || linked.st_rdev != device->st_rdev)
+		return;
+	(void)snprintf(request, sizeof(request), "pv-error pv=%u", pv);
+	(void)!ctl_client_call(CMIRRORD_SOCKET, request, REPORT_TIMEOUT_S, NULL, NULL, &ignored);
+}
+
+void pv_flush_error_report(const char *device)
+{
+	struct stat st;
+
+	if (!stat(device, &st) && S_ISBLK(st.st_mode))
+		file_each(LINK_DIR, report_if_same, &st);
 }

@@ -14,5 +14,7 @@
 const char *pv_link_path(uint32_t pv, char path[PATH_MAX]);
 /* After an error, this node counts as unable to read the PV. */
 void pv_link_set(uint32_t pv, const char *device);
+/* Tells cmirrord, if it runs, that a flush of @device has failed although the device answers. */
+void pv_flush_error_report(const char *device);
 
 #endif

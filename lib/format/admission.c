@@ -3,6 +3,7 @@
 #include "lib/format/admission.h"
 
 /* More than a missing copy can be ahead of the visible ones without a witness knowing. */
+#define UNCOMMITTED_GENS 2u	/* a TICK, and the failure that overtook it */
 #define UNSEEN_GENS 1000u
 /* More than the history that an administrator gives up can have, even after years of ticks. */
 #define DISCARDED_GENS (1u << 26)
@@ -162,6 +163,19 @@ static bool is_mark_outdated(const struct legs_survey *survey, const struct leg_
 	return true;
 }
 
+/* The legs whose failure a node has witnessed just before a crash that prevented its commit. */
+static uint32_t failed_uncommitted(const struct legs_survey *survey,
+				   const struct leg_states *states)
+{
+	uint32_t legs = 0;
+
+	for_each_leg(nr, states->current)
+		if (survey->witnesses.stale_gen[nr] > states->gen &&
+		    survey->witnesses.stale_gen[nr] <= states->gen + UNCOMMITTED_GENS)
+			legs |= leg_bit(nr);
+	return legs;
+}
+
 static void marks_weigh(const struct leg_set *set, const struct legs_survey *survey,
 			uint32_t unseen, struct legs_choice *choice)
 {
@@ -177,6 +191,10 @@ static void marks_weigh(const struct leg_set *set, const struct legs_survey *sur
 	if (states->gen && (states->current & set->images & ~disputed))
 		choice->lost |= disputed & survey->unvouched;
 	/* It may have been restored unknown to its record, so it returns as a failed leg. */
+	if (states->gen && legs_can_lose(set, states, choice->lost | disputed))
+		choice->lost |= disputed;
+	/* It may have lost its cache, so it must not be the source for the dirty regions. */
+	disputed = failed_uncommitted(survey, states);
 	if (states->gen && legs_can_lose(set, states, choice->lost | disputed))
 		choice->lost |= disputed;
 }

@@ -44,6 +44,8 @@ struct kmod_look {
 	uint32_t failed_legs, joined_legs;	/* log format 2 */
 	int32_t leg_error[LEGS_MAX];		/* of failed_legs; 0 = unknown */
 	uint64_t tick;				/* 0 = an older module */
+	bool has_barriers;			/* 0.4.0 has none */
+	uint64_t barrier;			/* that is passed, or 0 */
 	uint64_t wanted_region;			/* with CMIRROR_ASK_REGION */
 	struct cmirror_stats stats;
 };
@@ -67,7 +69,7 @@ enum kmod_push_type {
 struct kmod_legs {
 	uint32_t written, current, joining, retry;
 	bool keep_marks;
-	uint64_t tick;		/* 0 = left out */
+	uint64_t tick, barrier;	/* 0 = left out */
 };
 
 struct kmod_push {

@@ -311,6 +311,8 @@ struct wire_pv_poll {
 	uint32_t pv;			/* not 0 */
 };
 
+#define WIRE_PV_UNASKED UINT64_MAX	/* as the poll: the PV has failed an I/O, but answers */
+
 struct wire_pv_tested {
 	uint32_t pv;			/* not 0 */
 	uint64_t poll;			/* the last PV_POLL before the read, as in LEG_TESTED */

@@ -526,6 +526,8 @@ static int look_note(const struct nlmsghdr *nlh, void *ctx)
 	(void)bytes_of(attrs.at[CMIRROR_A_LEG_ERRORS], look->leg_error, sizeof(look->leg_error));
 	look->joined_legs = u32_of(&attrs, CMIRROR_A_JOINED_LEGS);
 	look->tick = u64_of(&attrs, CMIRROR_A_TICK);
+	look->has_barriers = attrs.at[CMIRROR_A_BARRIER];
+	look->barrier = u64_of(&attrs, CMIRROR_A_BARRIER);
 	look->wanted_region = u64_of(&attrs, CMIRROR_A_REGION);
 	look->flush_id = u64_of(&attrs, CMIRROR_A_FLUSH);
 	look->flush_error = (int)u32_of(&attrs, CMIRROR_A_ERROR);
@@ -747,6 +749,8 @@ static int legs_send(struct kmc *kmc, uint64_t luid, const struct kmod_legs *leg
 	mnl_attr_put_u8(nlh, CMIRROR_A_KEEP_MARKS, legs->keep_marks);
 	if (legs->tick)
 		mnl_attr_put_u64(nlh, CMIRROR_A_TICK, legs->tick);
+	if (legs->barrier)
+		mnl_attr_put_u64(nlh, CMIRROR_A_BARRIER, legs->barrier);
 	return inst_end(kmc, nlh);
 }
 

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "lib/daemon/pv_links.h"
 #include "lib/metadata/pvlist.h"
 
 int metadata_flush_device(const char *path, struct cm_errmsg *err)
@@ -14,6 +15,9 @@ int metadata_flush_device(const char *path, struct cm_errmsg *err)
 
 	if (r)
 		cm_err_set(err, "cannot flush the metadata on %s: %s", path, cm_strerror(r));
+	/* That may have been its only report of a lost cache, which held the writes of mirrors. */
+	if (r && fd >= 0 && !fdatasync(fd))
+		pv_flush_error_report(path);
 	if (fd >= 0)
 		(void)close(fd);
 	return r;

@@ -569,6 +569,30 @@ static void test_ticks(struct kt *kt)
 	OK(marks_fall_to(kt, 0), "which goes under a daemon that gives none");
 }
 
+static void test_barrier(struct kt *kt)
+{
+	struct kmod_legs legs = healthy;
+	pid_t pid;
+
+	restart(kt, 600000);
+	legs.barrier = 7;
+	states_set(kt, legs);
+	OK(kt_pump(kt, CMIRROR_ASK_BARRIER, LONG_MS) && kt->look.barrier == 7,
+	   "an idle mirror passes a barrier");
+	kt_cover_set(kt, "LEG0", KT_SLOW_FLUSHES, 600000);
+	pid = kt_fsync_start();
+	kt_cover_await_write(kt, "LEG0");
+	legs.barrier = 8;
+	states_set(kt, legs);
+	IS_U64(look_after(kt, SHORT_MS)->barrier, 0, "the next waits for a flush in flight");
+	IS_INT(kt_cover_hold(kt, "LEG0"), 0, "which ends");
+	OK(kt_pump(kt, CMIRROR_ASK_BARRIER, LONG_MS) && kt->look.barrier == 8, "it is passed");
+	IS_INT(kt_wait(kt, pid, LONG_MS), 0, "and the flush has succeeded");
+	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+	states_set(kt, healthy);
+	OK(!(kt_look(kt)->ask & CMIRROR_ASK_BARRIER), "it is over with the next states");
+}
+
 /* dm-delay shows when the flush is in flight, and passes it on when it is suspended. */
 static void test_clear_is_delayed(struct kt *kt)
 {
@@ -674,6 +698,7 @@ int main(void)
 	test_clears(&kt);
 	test_scattered(&kt);
 	test_ticks(&kt);
+	test_barrier(&kt);
 	test_clear_is_delayed(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)

@@ -133,6 +133,27 @@ void array_refuse_writes(struct sim *s, uint32_t leg)
 	s->degraded->array[leg].outages++;
 }
 
+void array_lose_cache(struct sim *s, uint32_t leg)
+{
+	sim_trace(s, NULL, "ARRAY %u loses its cache, and will say so once", leg);
+	sim_mark(s, MARK_caches_lost_briefly);
+	s->degraded->array[leg].owes_error = true;
+	s->degraded->lossy |= leg_bit(leg);
+	s->degraded->lossy_until_us = UINT64_MAX;
+	sim_leg_cache_lose(s, leg);
+}
+
+uint32_t arrays_take_errors(struct sim *s, uint32_t legs)
+{
+	uint32_t owed = 0;
+
+	for_each_leg(leg, s->degraded ? legs : 0) {
+		owed |= (uint32_t)s->degraded->array[leg].owes_error << leg;
+		s->degraded->array[leg].owes_error = false;
+	}
+	return owed;
+}
+
 /* Untouched pages stay untouched: most of a log copy is never mapped. */
 static bool is_page_used(const struct sim *s, uint64_t off)
 {
@@ -225,7 +246,7 @@ static bool is_failure_recorded(struct sim *s, uint32_t leg)
 
 /*
  * No node can tell when an unreachable array lost its data, so that is decided here. An outage that
- * ends before the cluster has recorded it loses nothing: that would be gap G16.
+ * ends before the cluster has recorded it needs array_lose_cache(), which tells the checks.
  */
 void arrays_return(struct sim *s, uint32_t legs)
 {

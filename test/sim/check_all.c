@@ -170,7 +170,8 @@ static void check_balanced(struct sim *s, const struct sim_legs_view *v)
 		regions = v->differ & sim_target_balanced(&nd->mirror[nd->live]);
 		for (b = 0; regions && b < s->block_count; b++)
 			if (regions >> b / SIM_PER_REGION & 1 && !s->block[b].locked_by &&
-			    check_block_differs(s, b, module_readable(&nd->mirror[nd->live])))
+			    check_block_differs(s, b, module_readable(&nd->mirror[nd->live]) &
+							      ~arrays_lossy(s)))
 				sim_fail(s, "I20", "node %u may read block %u from unequal legs",
 					 nd->nr + 1, b);
 	}

@@ -255,7 +255,7 @@ uint64_t check_starts(struct sim *s)
 	for (uint32_t i = 0; i < degraded->start_count; i++) {
 		const struct start *start = &degraded->start[i];
 
-		for_each_leg(leg, start->current & ~checked)
+		for_each_leg(leg, start->current & ~checked & ~degraded->lossy)
 			check_acknowledged(s, start, leg);
 		checked |= start->current;
 		if (tracked != start->tracked)
@@ -265,11 +265,11 @@ uint64_t check_starts(struct sim *s)
 	}
 	for (const struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++)
 		if (nd->live >= 0 && !nd->is_suspended)
-			check_readable(s, nd, checked);
+			check_readable(s, nd, checked | degraded->lossy);
 	if (move_is_skipping(s))
 		check_dirty_in_slots(s, &degraded->start[0]);
 	check_export(s, &degraded->start[0]);
-	return regions_differing(s, degraded->start[0].current);
+	return regions_differing(s, degraded->start[0].current & ~degraded->lossy);
 }
 
 /* ---- I/O ---- */

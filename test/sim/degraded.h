@@ -42,6 +42,7 @@ struct array {
 	uint32_t reserved_out;		/* of no_writes: with a reservation conflict */
 	uint32_t outages;		/* identifies the present one */
 	bool has_lost_power;		/* in this outage */
+	bool owes_error;		/* for its lost cache, to one flush or FUA write */
 	bool is_restored;		/* from the snapshot, and not current since */
 	uint64_t committed_gen;		/* the last that included it */
 	struct array_snapshot *snapshot;
@@ -70,6 +71,8 @@ struct degraded {
 	uint64_t needless_copies;	/* regions that a scenario must not copy */
 	uint64_t copy_delay_us;		/* added to the writes of a copy */
 	bool forbids_errors;		/* with dm-mirror too */
+	uint32_t lossy;			/* legs that have lost their cache, until they fail */
+	uint64_t lossy_until_us;
 	uint32_t overruled;		/* legs whose writes a forced start has given up */
 	uint32_t restored_current;	/* legs restored while current */
 	uint32_t unvouched;		/* legs with data on a PV without their record */
@@ -99,6 +102,11 @@ static inline bool is_leg_record(const struct sim *s, uint64_t off)
 	       (off == leg_record_off(&s->geom, 0) || off == leg_record_off(&s->geom, 1));
 }
 
+static inline uint32_t arrays_lossy(const struct sim *s)
+{
+	return s->degraded ? s->degraded->lossy : 0;
+}
+
 /* ---- arrays.c ---- */
 void arrays_draw(struct sim *s);
 void arrays_configure(struct sim *s);	/* once the geometry is known */
@@ -112,6 +120,9 @@ void array_reserve(struct sim *s, uint32_t leg, uint32_t nodes);	/* against thes
 void array_refuse_writes(struct sim *s, uint32_t leg);
 void arrays_return(struct sim *s, uint32_t legs);
 void arrays_return_after(struct sim *s, uint32_t legs, uint64_t delay_us);
+/* It works on, or again. No node can know of the loss until one request has got its error. */
+void array_lose_cache(struct sim *s, uint32_t leg);
+uint32_t arrays_take_errors(struct sim *s, uint32_t legs);	/* returns those that owed one */
 void array_snapshot(struct sim *s, uint32_t leg);	/* replaces the last one */
 void array_snapshots_begin(struct sim *s, uint32_t leg);	/* every few seconds */
 /* Of an array that is not in use. False: it has no snapshot. */
@@ -212,6 +223,7 @@ void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs);
 void module_legs_failed(struct sim_mirror *m, uint32_t legs);
 bool module_awaits_tick(const struct sim_kmod *km);
 void module_tick_tell(struct sim_mirror *m);
+void module_barrier_update(struct sim_mirror *m);
 void module_joined_update(struct sim_mirror *m);
 uint32_t module_readable(const struct sim_mirror *m);
 bool module_may_copy(const struct sim_mirror *m);

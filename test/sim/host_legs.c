@@ -166,6 +166,10 @@ static void change_count(struct sim *s, const struct leg_states *now)
 
 static void commit_note(struct sim *s, const struct leg_states *states)
 {
+	if (s->degraded->lossy & ~states->live) {
+		s->degraded->lossy = 0;
+		s->degraded->lossy_until_us = s->now_us;
+	}
 	for_each_leg(leg, states->live & ~states->joining) {
 		struct array *array = &s->degraded->array[leg];
 

@@ -22,6 +22,33 @@ void module_tick_tell(struct sim_mirror *m)
 	sim_km_news(m);
 }
 
+static void barrier_begin(struct sim_mirror *m)
+{
+	m->km.ask &= ~CMIRROR_ASK_BARRIER;
+	m->km.is_batch_old = m->km.is_batching;
+	m->km.is_page_old = m->km.is_inflight;
+	for (struct sim_bio *bio = m->nd->bio; bio < m->nd->bio + SIM_BIOS; bio++)
+		bio->is_before_barrier = bio->is_started;
+}
+
+static bool has_older_io(const struct sim_mirror *m)
+{
+	for (const struct sim_bio *bio = m->nd->bio; bio < m->nd->bio + SIM_BIOS; bio++)
+		if (bio->is_used && bio->is_started && bio->is_before_barrier)
+			return true;
+	return m->km.is_batch_old || m->km.is_page_old;
+}
+
+void module_barrier_update(struct sim_mirror *m)
+{
+	if (!m->km.legs.barrier || m->km.ask & CMIRROR_ASK_BARRIER ||
+	    (!m->km.failed_legs && has_older_io(m) &&
+	     !sim_mutant(m->nd->s, MUT_BARRIER_AT_ONCE, 1)))
+		return;
+	m->km.ask |= CMIRROR_ASK_BARRIER;
+	sim_km_news(m);
+}
+
 void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs)
 {
 	struct sim *s = m->nd->s;
@@ -39,6 +66,8 @@ void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs)
 	}
 	if ((km->legs.written ^ legs->written) & s->set.images)
 		sim_km_claims_stop(m);
+	if (km->legs.barrier != legs->barrier)
+		barrier_begin(m);
 	km->legs = *legs;
 	if (legs->tick && legs->tick < tick)
 		km->legs.tick = tick;
@@ -63,6 +92,7 @@ void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs)
 		if (bio->is_started && bio->is_write)
 			bio->older_than |= (uint8_t)added;
 	module_joined_update(m);
+	module_barrier_update(m);
 	sim_kern_wakeup(m);
 }
 
@@ -74,6 +104,8 @@ void module_legs_failed(struct sim_mirror *m, uint32_t legs)
 	sim_trace(m->nd->s, m->nd, "module: legs 0x%x have failed", legs);
 	sim_mark(m->nd->s, MARK_leg_errors);
 	m->km.failed_legs |= legs;
+	m->km.is_flushed = false;
+	module_barrier_update(m);
 	tell(m);
 }
 

@@ -90,6 +90,13 @@ static bool sees_marks(const struct sim_node *nd, uint64_t legs)
 	return metadata_newest(nd->s, arrays_readable(nd)).marked == legs;
 }
 
+static bool is_loss_committed(const struct sim_node *nd, uint64_t unused)
+{
+	(void)unused;
+	return !nd->s->degraded->lossy;
+}
+
+static const struct goal notices = { "I36", "fail the leg", is_loss_committed, HEAL_MAX_US };
 static const struct goal purges = { "I13", "delete its witness", has_no_witness, HEAL_MAX_US };
 static const struct goal forgets = { "I13", "forget ended logs", has_no_other_log, HEAL_MAX_US };
 static const struct goal marks = { "I13", "update the marks", sees_marks, HEAL_MAX_US };
@@ -323,10 +330,47 @@ static bool orphaned_copy(struct sim *s)
 	return true;
 }
 
+static bool all_have_witnessed(const struct sim *s, uint32_t leg)
+{
+	for (const struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++)
+		if (nd->stored_witness.states.live & leg_bit(leg))
+			return false;
+	return true;
+}
+
+/* The array loses its cache in a restart, which few requests notice, or none. */
+static bool short_outage(struct sim *s, uint32_t leg)
+{
+	uint64_t until_us = s->now_us + PROGRESS_MAX_US;
+
+	if (sim_chance(s, 3)) {
+		array_lose(s, leg, ALL_NODES);
+		if (!sim_run_until(s, s->now_us + sim_rand(s, 50 * US_MS)))
+			return false;
+		s->degraded->array[leg].has_lost_power = false;
+		arrays_return(s, leg_bit(leg));
+	}
+	array_lose_cache(s, leg);
+	s->app_blocks = SIM_PER_REGION;	/* the other dirty bits are due to be cleared */
+	if (sim_chance(s, 4)) {
+		s->node[sim_rand(s, s->node_count)].wants_active = false;
+	} else if (sim_chance(s, 3)) {
+		while (!all_have_witnessed(s, leg) && s->now_us < until_us)
+			if (!sim_run_until(s, s->now_us + US_MS))
+				return false;
+		s->degraded->needless_copies = 0;
+		sim_power_loss(s);
+		boot_at(s, ALL_NODES, s->now_us);
+	}
+	return await(s, 1, &notices, 0);
+}
+
 static bool outage(struct sim *s, uint32_t leg)
 {
 	uint64_t returns;
 
+	if (s->opts.client == SIM_TARGET && sim_chance(s, 2))
+		return short_outage(s, leg);
 	if (sim_chance(s, 6))
 		return maintenance(s, leg);
 	if (sim_chance(s, 8))

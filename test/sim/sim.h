@@ -91,9 +91,10 @@ struct sim_bio {
 	uint64_t ver;
 	uint32_t legs_left;
 	bool has_failed;
-	/* These five are for log format 2. */
+	/* These six are for log format 2. */
 	bool is_started;		/* by the target, and not complete */
 	bool is_remapped;		/* to the default leg; dm-mirror does not see its error */
+	bool is_before_barrier;
 	uint8_t reached_legs;
 	uint8_t older_than;		/* legs that have begun to join while it is in flight */
 	uint8_t source;			/* of a read: the leg whose version it must return */
@@ -146,7 +147,8 @@ struct sim_kmod {
 	struct sim_freeze freeze[SIM_FREEZES];
 	struct sim_claim claim[CMIRROR_CLAIMS];
 	uint64_t batch_due_us;
-	bool is_batching;
+	bool is_batching, is_flushed;	/* the second: its clears wait for a tick */
+	bool is_batch_old, is_page_old;	/* in flight since before the barrier */
 	uint32_t flushes_left;
 	uint8_t page[DISK_PAGE_BYTES];
 	/* Log format 2. */
@@ -454,7 +456,8 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	X(ALWAYS_BALANCE, "always-balance") X(NO_WATCH, "no-watch") \
 	X(ACK_UNCOMMITTED, "ack-uncommitted") X(READ_STALE_LEG, "read-stale-leg") \
 	X(READ_ERROR, "read-error") X(MARKS_NOT_KEPT, "marks-not-kept") \
-	X(TICK_NOT_AWAITED, "tick-not-awaited") \
+	X(TICK_NOT_AWAITED, "tick-not-awaited") X(TICK_BEFORE_FLUSH, "tick-before-flush") \
+	X(BARRIER_AT_ONCE, "barrier-at-once") \
 	X(ABANDON_UNDROPPED, "abandon-undropped") X(ABANDON_UNHELD, "abandon-unheld") \
 	X(DRAIN_IGNORED, "drain-ignored") X(COMMON_STALL_REPORTED, "common-stall-reported") \
 	X(PAGE_TO_ONE_LOG, "page-to-one-log") X(JOINED_UNPAGED, "joined-unpaged") \
@@ -501,7 +504,7 @@ enum sim_mutant {
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \
 	X(legs_skipped) \
 	X(layouts) X(marks_fetched) X(bounded_rebuilds) X(splits_decided) X(aimed_faults) \
-	X(orphaned_copies) X(degraded_rejoins) X(inquorate_leaves) \
+	X(orphaned_copies) X(degraded_rejoins) X(inquorate_leaves) X(caches_lost_briefly) \
 	X(backoffs) X(gap_g5) X(gap_g19) X(classic_valid) X(events)
 enum sim_mark {
 #define X(name) MARK_##name,

@@ -144,6 +144,9 @@ static void read_done(struct sim_node *nd, const struct sim_app *a, uint64_t ver
 	struct sim *s = nd->s;
 	struct sim_block *b = &s->block[a->block];
 
+	/* The array has answered wrongly, without an error. */
+	if (s->degraded && a->since_us < s->degraded->lossy_until_us)
+		return;
 	if (ver < b->min || ver > b->max)
 		sim_fail(s, "I8", "node %u reads version %llu of block %u, not %llu to %llu",
 			 nd->nr + 1, (unsigned long long)ver, a->block, (unsigned long long)b->min,

@@ -192,6 +192,9 @@ static bool fails(const struct sim_node *nd, const struct sim_dio *d)
 		sim_mark(s, MARK_log_errors);
 		return true;
 	}
+	if (d->is_write && arrays_lossy(s) && sim_chance(s, 4) &&
+	    arrays_take_errors(s, leg_bit(d->leg)))
+		return true;
 	return (!is_undisturbed(s) && sim_chance(s, 300)) ||
 	       (!d->is_write && s->log[d->leg]->is_unread[d->off / DISK_PAGE_BYTES]);
 }

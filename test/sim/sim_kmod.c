@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define RETRY_US	(500 * US_MS)
+#define LEGS_WAIT_US	(5 * US_S)
 #define TARGET_COPIES	3
 #define TRIES		6u
 #define TICK_US		(100 * US_MS)
@@ -127,6 +128,8 @@ void sim_km_look(const struct sim_mirror *m, struct kmod_look *look)
 	for_each_leg(leg, m->nd->nr == 1 ? 0 : km->failed_legs)	/* node 2 has an older module */
 		look->leg_error[leg] = array_error(m->nd, leg);
 	look->tick = km->ticks_asked + 1;
+	look->has_barriers = true;
+	look->barrier = km->ask & CMIRROR_ASK_BARRIER ? km->legs.barrier : 0;
 	look->joined_legs = km->joined_legs;
 	look->stats.held = km->held;
 	look->stats.writes = km->writes;
@@ -326,7 +329,8 @@ void sim_km_written(struct sim_mirror *m, uint32_t leg, int result)
 
 	if (!module_page_done(m, leg, result))
 		return;
-	km->is_inflight = false;
+	km->is_inflight = km->is_page_old = false;
+	module_barrier_update(m);
 	if (!km->page_errors) {
 		km->tries = 0;
 		km->durable_gen = km->inflight_gen;
@@ -447,6 +451,20 @@ static void batch_next(struct sim_mirror *m)
 	m->km.recent = m->km.dirty;
 }
 
+static void batch_end(struct sim_mirror *m)
+{
+	m->km.is_flushed = false;
+	if (idle(&m->km)) {
+		uint64_t stays = module_awaits_tick(&m->km) ? ~m->km.unused : 0;
+
+		m->km.marks &= stays | ~idle(&m->km);
+		m->km.durable &= m->km.marks;
+		m->km.is_wanted = true;
+	}
+	batch_next(m);
+	page_write(m);
+}
+
 static void batch_flushed(struct sim *s, const struct sim_ev *ev)
 {
 	struct sim_mirror *m = mirror_of(s, ev);
@@ -457,18 +475,17 @@ static void batch_flushed(struct sim *s, const struct sim_ev *ev)
 	}
 	if (!m || !m->km.is_batching)
 		return;
-	m->km.is_batching = false;
+	m->km.is_batching = m->km.is_batch_old = false;
 	module_legs_failed(m, sim_legs_flush_errors(ev));
-	if (idle(&m->km)) {
-		uint64_t stays = module_awaits_tick(&m->km) ? ~m->km.unused : 0;
-
-		m->km.marks &= stays | ~idle(&m->km);
-		m->km.durable &= m->km.marks;
-		m->km.is_wanted = true;
+	module_barrier_update(m);
+	if (!s->degraded || sim_legs_flush_errors(ev)) {
+		batch_end(m);
+		return;
 	}
-	batch_next(m);
+	m->km.is_flushed = true;
+	m->km.batch_due_us = s->now_us + sim_rand(s, s->cfg.sticky_ms * US_MS / 4);
+	m->km.ticks_asked += !sim_mutant(s, MUT_TICK_BEFORE_FLUSH, 1);
 	module_tick_tell(m);
-	page_write(m);
 }
 
 static void batch(struct sim_mirror *m)
@@ -478,16 +495,16 @@ static void batch(struct sim_mirror *m)
 	if (km->is_batching || !is_live(km) || km->log_failed || !km->marks ||
 	    m->nd->s->now_us < km->batch_due_us || km->ask & CMIRROR_ASK_TICK_NOW)
 		return;
-	if (!idle(km)) {
-		batch_next(m);
-		return;
-	}
-	if (module_awaits_tick(km) && !keeps_marks(km)) {
+	if (km->is_flushed && module_awaits_tick(km) && !keeps_marks(km)) {
 		ask(m, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
-		return;
+	} else if (km->is_flushed) {
+		batch_end(m);
+	} else if (!idle(km)) {
+		batch_next(m);
+	} else {
+		km->is_batching = true;
+		sim_legs_flush_start(m->nd, table_written(m), m->gen, m->nr, 0, batch_flushed);
 	}
-	km->is_batching = true;
-	sim_legs_flush_start(m->nd, table_written(m), m->gen, m->nr, 0, batch_flushed);
 }
 
 /* ---- freezes and claims: cmk_work.c ---- */
@@ -895,8 +912,14 @@ bool sim_km_load(struct sim_mirror *m)
 
 static void stop_wait(struct sim_th *th, struct sim_mirror *m, uint64_t killed_after_us)
 {
+	struct sim *s = m->nd->s;
+	uint64_t until_us = s->now_us + LEGS_WAIT_US;
+
 	m->km.state = CMIRROR_STOPPING;
 	m->km.dirty = 0;
+	/* cmk_legs_leave() */
+	while (s->degraded && m->km.is_batching && s->now_us < until_us)
+		sim_th_sleep(th, 10 * US_MS);
 	m->km.waiter = th;
 	while (m->km.is_inflight)
 		sim_th_block(th);

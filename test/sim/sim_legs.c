@@ -212,7 +212,7 @@ void sim_legs_flush_start(struct sim_node *nd, uint32_t legs, uint32_t gen, uint
 	struct snap *snap = calloc(1, sizeof(*snap));
 	uint64_t delay = sim_between(s, 1, 30) * US_MS;
 	struct sim_ev *ev;
-	uint32_t leg;
+	uint32_t leg, owed;
 
 	CM_ASSERT(snap);
 	snap->done = done;
@@ -226,6 +226,10 @@ void sim_legs_flush_start(struct sim_node *nd, uint32_t legs, uint32_t gen, uint
 	}
 	if (!s->is_closing && !is_undisturbed(s) && !snap->errors && sim_chance(s, 20))
 		delay += sim_rand(s, 7 * US_S);
+	owed = arrays_take_errors(s, snap->legs & ~snap->errors);
+	snap->errors |= owed;
+	if (owed && sim_chance(s, 2))	/* the host's error handling takes its time */
+		delay += sim_rand(s, 4 * US_S);
 	ev = sim_after(s, delay, flushed_ev);
 	ev->node = nd->nr;
 	ev->gen = gen;

@@ -594,8 +594,9 @@ static const struct known_seed {
 	{ CLASS_STEPS, SIM_TARGET, 7221977 },	/* a node opened a log that was running */
 	{ CLASS_DAEMON, SIM_TARGET, 7220858 },	/* a failing copy lost a dirty bit */
 	{ CLASS_ARRAYS, SIM_MIXED, 7240172 },	/* balanced reads of a failed write */
-	{ CLASS_RESTART, SIM_TARGET, 78 },	/* the last node of a shutdown kept dirty bits */
-	{ CLASS_RESTART, SIM_STOCK, 13 },
+	{ CLASS_RESTART, SIM_TARGET, 75 },	/* the last node of a shutdown kept dirty bits */
+	{ CLASS_RESTART, SIM_STOCK, 43 },
+	{ CLASS_STALL, SIM_TARGET, 31 },	/* a barrier waited for a leg that was dropped */
 };
 
 static const struct known_seed found_by_first_copy[] = {

@@ -64,6 +64,7 @@ static const struct {
 	RULE("I21", "nodes without the module", MARK_layouts, MARK_provisional_records),
 	RULE("I21", "cmirrord restarts", MARK_orphaned_copies, MARK_degraded_rejoins),
 	RULE("I22", "an array loses data", MARK_caches_lost, MARK_arrays_restored, MARK_untracked),
+	RULE("I36", "a cache is lost in a short outage", MARK_caches_lost_briefly),
 	RULE("I22", "a shutdown ends the quorum", MARK_inquorate_leaves),
 	RULE("I23", "a read fails", MARK_reads_retried, MARK_reads_held),
 	RULE("I24", "a split", MARK_splits_decided, MARK_splits_partitioned, MARK_cut_off),

@@ -128,11 +128,12 @@ static void write_continue(struct sim_mirror *m, uint32_t bio)
 		return;
 	}
 	m->km.abandoned_legs |= missing & m->km.failed_legs;
-	b->is_started = false;
+	b->is_started = b->is_before_barrier = false;
 	b->reached_legs = b->older_than = 0;
 	if (b->is_write)
 		inflight_leave(m, bio);
 	module_joined_update(m);
+	module_barrier_update(m);
 	(missing ? sim_kern_requeue : sim_kern_complete)(m, bio);
 }
 

@@ -7,8 +7,8 @@
 static const char three_steps[] =
 	TWO_MODULES
 	"cut 1 1\n"
-	IS("ksays 2 1", "2 write slot32")	/* the test of leg B */
-	IS("disk 2", "2 send LEG_REPORT")
+	IS("ksays 2 1", "2 write slot32\n> 2 write slot32")	/* the tests of both legs */
+	IS("disk 2 2", "2 send LEG_REPORT")
 	"deliver 2 ...\n"
 	IS("klegs 2", "writes 3, reads 2, keeps marks")
 	IS("states 2", "failed current, waits for 1")
@@ -54,7 +54,7 @@ static const char flaps[] =
 static const char split[] =
 	TWO_MODULES
 	"cut 1 2\ncut 2 1\n"
-	"ksays 2 1 ...\ndisk 2 ...\n" DO("ksays 1 2")
+	"ksays 2 1 ...\ndisk 2 2 ...\n" DO("ksays 1 2")
 	IS("states 2", "failed current, 1 cut off")
 	IS("roles 2", "2 coordinator 2, log failed on 1")
 	IS("klegs 2", "writes 2, reads 2, keeps marks");
@@ -154,7 +154,7 @@ static const char diverged_starts[] =
 static const char reload[] =
 	TWO_STOCK
 	"cut 1 1\ncut 2 1\n"
-	"mark 2 5 ...\ndisk 2 3 ...\n"
+	"mark 2 5 ...\ndisk 2 4 ...\n"
 	"deliver 2\n> 2 reply MARK_REGION -5\n"
 	DO("hold 2") SUSPEND(2) DO("pin 2")
 	IS("pinned 2", "waiting")

@@ -67,6 +67,7 @@
  *	witnessed N		its witness file is written
  *	pinned N | states N	the result of the pin; the legs according to N
  *	ksays N FAILED [JOINED] | kmarks N MARKS | klegs N	the module says, has, was told
+ *	pvs N | pverror N PV	the legs lie on the PVs 5 and 7; another program's flush fails
  *	unrecord N LEGS		these copies lose their leg records
  *	snapshot N | restore N | copies N	the second log copy; does it equal the first?
  *	backup N | undo N	both log copies, while they are equal

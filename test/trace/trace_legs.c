@@ -123,6 +123,7 @@ static void records_wipe(struct trace *t, uint32_t legs)
 bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint32_t second)
 {
 	static const struct cml_pin hold = { .client = WIRE_CLIENT_CONNECTOR };
+	static const struct leg_domains placement = { .pv = { 5, 7 } };
 	struct trace *t = n->t;
 
 	if (!strcmp(cmd, "cut"))
@@ -165,6 +166,10 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 		memcpy(t->dev, memcpy(t->second_dev, t->backup, sizeof(t->dev)), sizeof(t->dev));
 	else if (!strcmp(cmd, "clock"))
 		step(n, (struct cmn_event){ .type = CMN_EV_TIMER, .time_s = first });
+	else if (!strcmp(cmd, "pvs"))
+		step(n, (struct cmn_event){ .type = CMN_EV_LEG_DOMAINS, .domains = &placement });
+	else if (!strcmp(cmd, "pverror"))
+		trace_step(n, &(struct cmn_event){ .type = CMN_EV_PV_ERROR, .id = first });
 	else if (!strcmp(cmd, "unrecord"))
 		records_wipe(t, first);
 	else if (!strcmp(cmd, "copies"))

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * pv_errors.c - an error from a PV that still answers counts for all mirrors on it.
+ *
+ * The PV may have lost its cache, and says so only once. Every node hears of it, and each member
+ * with dirty bits then reports its leg there (legs_missed.c). An idle mirror has nothing to lose.
+ */
+#include "lib/core/cml_int.h"
+
+#define REPEAT_MS 1000u	/* the mirrors of a PV meet its outage together */
+
+/* Returns the live data legs of @log on @pv, and notes that all nodes learn of their error. */
+static uint32_t legs_note(struct cml *log, uint32_t pv)
+{
+	uint32_t legs = 0;
+
+	for_each_leg(nr, log->legs.set.images & legs_states(log)->live) {
+		if (log->legs.domains.pv[nr] != pv)
+			continue;
+		log->legs.pv_quiet_until_ms[nr] = log->cmn->now_ms + REPEAT_MS;
+		legs |= leg_bit(nr);
+	}
+	return legs;
+}
+
+void pv_error_send(struct cmn *cmn, uint32_t pv)
+{
+	struct wire_msg msg = { .type = WIRE_PV_TESTED,
+				.u.pv_tested = { .pv = pv, .poll = WIRE_PV_UNASKED } };
+
+	if (!pv || !cmn->view_nr || cmn_version(cmn) < wire_type_version(msg.type))
+		return;
+	for (uint32_t i = 0; i < cmn->log_end; i++)
+		if (cmn->log[i])
+			(void)legs_note(cmn->log[i], pv);
+	cmn_send(cmn, NULL, &msg);
+}
+
+void pv_error_of_leg(struct cml *log, uint32_t nr)
+{
+	if (log->cmn->now_ms >= log->legs.pv_quiet_until_ms[nr])
+		pv_error_send(log->cmn, log->legs.domains.pv[nr]);
+}
+
+void pv_error_deliver(struct cmn *cmn, uint32_t pv)
+{
+	for (uint32_t i = 0; i < cmn->log_end; i++) {
+		struct cml *log = cmn->log[i];
+		uint32_t legs = log && cml_is_whole(log) ? legs_note(log, pv) : 0;
+
+		if (!legs)
+			continue;
+		legs_suspect(log, legs);
+		cmn_pump_log(cmn, log);
+	}
+}

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* An array that has lost its cache says so once, to any node. */
+#include "test/lib/tap.h"
+#include "test/trace/legs_script.h"
+#include "test/trace/trace.h"
+
+#define PLACED TWO_MODULES DO("pvs 1") DO("pvs 2")
+
+static const char other_flush[] =
+	PLACED "kmarks 2 8\n" DO("pverror 1 7")
+	IS("states 1", "current failed");
+
+static const char idle_mirror[] =
+	PLACED DO("pverror 1 7")
+	IS("states 1", "current current")
+	IS("klegs 2", "writes 3, reads 3");
+
+static const char other_pv[] =
+	PLACED "kmarks 2 8\n" DO("pverror 1 9")
+	IS("states 1", "current current");
+
+static const char array_answers[] =
+	PLACED "ksays 2 2 ...\n"
+	IS("disk 2", "2 send LEG_REPORT")
+	IS("disk 2", "2 send PV_TESTED");
+
+static const char path_lost[] =
+	PLACED "cut 2 2\nksays 2 2 ...\n"
+	IS("disk 2 2", "2 send LEG_REPORT");
+
+static const char no_leg_can_fail[] =
+	TWO_MODULES "kmarks 1 8\n" DO("ksays 2 3")
+	IS("show 1", "slot0\n> oos 3");
+
+/* Node 2 has written region 3, and leaves. Node 1 gets the error, but has yet to report it. */
+#define LEAVING TWO_STOCK DO("legs 2") DO("mark 2 3") DO("clear 2 3")
+
+static const char error_unreported[] =
+	LEAVING "error 1 2 ...\nhang 1\n" SUSPEND(2) DO("land 1") DO("wait 5000")
+	IS("states 1", "current failed, missed 1, waits for 1, needs a table");
+
+/* The same, but node 1 has not got the error yet: its write of a dirty bit is still in flight. */
+static const char log_write_in_flight[] =
+	LEAVING "mark 1 5 ...\nhang 1\nflow ...\n" SUSPEND(2) DO("wait 5000")
+	IS("states 1", "current current")
+	IS("show 1", "slot0\n> oos 3");
+
+/* A second later, node 1 sends a TICK for its own dirty bit. */
+#define BEFORE_TICK \
+	TWO_STOCK DO("legs 1") DO("legs 2") DO("mark 1 5") DO("clear 1 5") DO("wait 5000") \
+	DO("wait 5000") DO("wait 4000") DO("mark 2 3") DO("clear 2 3") DO("presuspend 2")
+#define TICK_SENT IS("wait 1000", "1 send LEG_CHANGE")
+#define SLOW_REPORT "error 1 2 ...\nhang 1\n"
+#define REGION_3_IS_MISSED \
+	"flow ...\n" DO("land 1") DO("wait 5000") \
+	IS("states 1", "current failed, missed 1, waits for 1, needs a table")
+
+/* Node 1 acknowledges that TICK before its error, and node 2 gets it only after its flush. */
+static const char tick_before_flush[] =
+	BEFORE_TICK TICK_SENT IS("deliver 1", "1 send LEG_ACK") SLOW_REPORT
+	"postsuspend 2 ...\nflushed 2 ...\n" REGION_3_IS_MISSED;
+
+static const char tick_during_flush[] =
+	BEFORE_TICK "postsuspend 2 ...\ndeliver ...\n" TICK_SENT IS("deliver", "1 send LEG_ACK")
+	SLOW_REPORT "flushed 2 ...\n" REGION_3_IS_MISSED;
+
+static const char crash_before_commit[] =
+	TWO_MODULES "ksays 2 1 ...\ndisk 2 2 ...\ndeliver ...\nwitnessed 1 ...\n"
+	POWER_CUT(2, 0) DO("pin 1")
+	IS("states 1", "failed current");
+
+int main(void)
+{
+	trace_play("the failed flush of another program fails a leg with dirty bits", other_flush);
+	trace_play("an idle mirror keeps that leg", idle_mirror);
+	trace_play("and so does a mirror on other PVs", other_pv);
+	trace_play("an error of an array that answers is announced for its PV", array_answers);
+	trace_play("that of a lost path is not", path_lost);
+	trace_play("if no leg can fail, all nodes' dirty regions are copied", no_leg_can_fail);
+	trace_play("a node that leaves awaits the errors of the others", error_unreported);
+	trace_play("and the end of their log writes", log_write_in_flight);
+	trace_play("a TICK from before its flush does not serve it", tick_before_flush);
+	trace_play("nor does one during the flush", tick_during_flush);
+	trace_play("a witnessed failure outlives a crash before its commit", crash_before_commit);
+	return tap_done();
+}
