@@ -226,6 +226,8 @@ void host_inst_drop(struct host *host, struct reg_inst *inst);
 /* Bind to the module, if it is there and wanted. Also later: it may have been loaded since.
  * Returns 0, or negative errno with @err. */
 int host_kmod_open(struct host *host, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Notices a module that was loaded, unloaded or replaced since. Loads none. */
+int host_kmod_follow(struct host *host, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Its instances that are there already. After the cluster was opened. */
 void host_kmod_start(struct host *host);
 void host_kmod_close(struct host *host);

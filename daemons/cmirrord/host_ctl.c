@@ -30,6 +30,8 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		preflight_start(host, conn, req);
 		return;
 	}
+	/* The answers name the client of new tables. Only a preflight reports a failure. */
+	(void)!host_kmod_follow(host, &(struct cm_errmsg){ "" });
 	if (!strcmp(req->verb, "witness-remove")) {
 		host_witnesses_remove(host, conn, req);
 		return;

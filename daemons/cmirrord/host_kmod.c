@@ -53,8 +53,6 @@ int host_kmod_open(struct host *host, struct cm_errmsg *err)
 	struct cm_errmsg why = {.text = ""};
 	int r;
 
-	if (!host->kmod_count && host->kmod_inode != module_inode())
-		host_kmod_close(host);
 	if (host->conf.client == CONF_CLIENT_CONNECTOR || host->kmc)
 		return 0;
 	r = kmc_open(&host->kmc, &why);
@@ -68,6 +66,16 @@ int host_kmod_open(struct host *host, struct cm_errmsg *err)
 	else
 		lg_info("module dm-log-cmirror: new mirrors run with it");
 	return r;
+}
+
+int host_kmod_follow(struct host *host, struct cm_errmsg *err)
+{
+	uint64_t inode = module_inode();
+
+	if (!host->kmod_count && host->kmod_inode != inode)
+		host_kmod_close(host);
+	/* To ask for one that is not there runs modprobe, and waits for the disk that it is on. */
+	return inode ? host_kmod_open(host, err) : 0;
 }
 
 void host_kmod_start(struct host *host)

@@ -150,10 +150,8 @@ void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_
 		return;
 	}
 	r = ctr_from(req, &ctr, &err);
-	/* Loaded since we started? To ask for one that is not there runs modprobe, in the kernel,
-	 * and waits for the disk that it is on. */
-	if (!r && (host->kmc || !access(MODULE_DIR, F_OK)))
-		r = host_kmod_open(host, &err);
+	if (!r)
+		r = host_kmod_follow(host, &err);
 	if (!r)
 		r = now_check(host, uuid, &ctr, &is_known, &err);
 	if (!r && !is_known && ctr.dev[0]) {

@@ -26,7 +26,7 @@ enum conf_self_fence {
 
 /* Which kernel client new mirrors run with. */
 enum conf_client {
-	CONF_CLIENT_AUTO,	/* the module, when it is loaded */
+	CONF_CLIENT_AUTO,	/* the module; without it, only running mirrors are served */
 	CONF_CLIENT_MODULE,	/* nothing without it */
 	CONF_CLIENT_CONNECTOR,	/* the stock one, always */
 };

@@ -8,8 +8,6 @@
 #define OF_ALARM	"see cmirrorctl status"	/* the alarm has its own */
 #define LOAD_FENCING	"dlm_controld reads the fence devices only when it starts: reboot the " \
 			"nodes, one at a time, or restart corosync on each while no LV is in use"
-#define USE_MODULE	"load the module that cmirror-dkms builds, and reactivate the mirrors " \
-			"there (see cmirrorctl doctor)"
 #define MAKE_EQUAL	"make {name} the same on all nodes, and restart its daemons where it has " \
 			"changed"
 
@@ -70,8 +68,8 @@ static const struct {
 	ROW(QUORUM_RULES, "quorum-rules", OK, RISK,
 	    "set quorum.two_node: 1 in corosync.conf on all nodes, or add a quorum device"),
 	ROW(MODULE_MISSING, "module-missing", WARNING, RISK,
-	    USE_MODULE "; if it is intended: cmirrorctl accept-risk module-missing"),
-	ROW(MODULE_UNUSED, "module-unused", OK, RISK, USE_MODULE),
+	    "install cmirror-dkms and the kernel's headers, and modprobe dm-log-cmirror (see "
+	    "cmirrorctl doctor); or set client = \"connector\" in cmirror.conf"),
 	ROW(BOOT_INCOMPLETE, "boot-incomplete", WARNING, RISK,
 	    "so that the node gets its mirrors after a boot: systemctl enable {name}"),
 	ROW(BOOT_MANUAL, "boot-manual", OK, RISK,

@@ -168,7 +168,10 @@ refuses '.luns[0].is_filtered = true' agent '' 'a filter in lvm.conf rejects /de
 refuses '.luns[1].ids = .luns[0].ids' agent '' 'the LUNs are on 1 array'
 refuses . agent s/400M/1G/ 'the file systems need 1028 MiB on each of 2 arrays'
 refuses 'del(.watchdog)' sites '' 'node-1 has no watchdog'
-refuses '.has_module = false' sites '' 'two sites can lose writes'
+refuses '.has_module = false' sites '' 'mirrors need the kernel module'
+refuses '.has_module = false' agent '' 'cmirror-dkms and the headers of the running kernel, or set'
+refuses '.files["/etc/cmirror/cmirror.conf"] = "client = \"connector\"\n"' sites '' \
+	'two sites can lose writes'
 refuses '.luns[4].ids = .luns[0].ids' sites '' '2 of the 3 heartbeat LUNs are on iscsi:a'
 refuses '.luns[2:][].content = "region"' sites '' 'another cluster may be using'
 refuses . sites '$a address node-5: node-1' 'node-5 is the node node-1'

@@ -71,6 +71,7 @@ machine 'rdinit=/bin/sh -- -c "mkdir /proc /sys; mount -t proc p /proc; mount -t
 like 'the disk has an LV' "$(cat console)" '"root" created'
 lvm2_usr=$(lvm2_deb /usr/sbin)
 
+module_source_install
 ok 'cmirror is installed' dpkg -i "$(deb cmirror)"
 boots_with_new_initramfs 'after the installation' cmirror
 ok 'cmirror is upgraded' dpkg -i "$(deb cmirror)"

@@ -6,6 +6,8 @@ enabled() {
 	find /etc/systemd/system -lname '*cmirror*' -o -lname '*clvmd*' | sed 's,.*/,,' | sort
 }
 
+ok 'cmirror is not configured without the module' fails dpkg -i "$(deb cmirror)"
+module_source_install
 ok 'cmirror is installed' dpkg -i "$(deb cmirror)"
 is 'it has nothing of D-Bus' "$(dpkg -L cmirror | grep -i 'dbus\|polkit\|org\.cmirror')" ''
 is 'nor needs its library' "$(dpkg-query -W -f '${Depends}' cmirror | grep dbus)" ''
@@ -36,7 +38,7 @@ is 'no other package has a part of it' "$(dpkg -S /usr/share/cockpit/cmirror)" \
 
 state=/var/lib/cmirror
 mkdir -p $state/scrub && touch $state/{witness-1,notified,pv-1,scrub/LVM-1,forked-vg-1}
-ok 'all are purged' dpkg -P cockpit-cmirror cmirror-dbus cmirror
+ok 'all are purged' dpkg -P cockpit-cmirror cmirror-dbus cmirror cmirror-dkms
 is 'nothing is left' \
 	"$(find /etc /usr/{lib,sbin,share} /var/lib/systemd | grep -iE '\bcmirror')" ''
 is 'except metadata that was saved for the administrator' "$(ls $state)" forked-vg-1

@@ -40,6 +40,7 @@ clash=$(broken clash touch usr/sbin/corosync)
 help_of() { timeout 20 "$@" --help 2> /dev/null | sed -n 1p; }
 stock_help='  lvcreate - Create a logical volume'
 
+module_source_install
 ok 'an installation that cannot be unpacked' fails dpkg -i "$clash"
 are_stock 'after it'
 dpkg-divert --quiet --local --no-rename --divert /sbin/vgchange.mine --add /sbin/vgchange

@@ -9,6 +9,12 @@ deb() { echo /mnt/debs/"$1"_*.deb; }
 state() { dpkg-query -W -f '${db:Status-Status}' "$1" 2> /dev/null; }
 fails() { ! "$@"; }
 
+# cmirror depends on it. Without headers, DKMS builds nothing.
+module_source_install() {
+	rm -f /lib/modules/*/build
+	ok 'cmirror-dkms is installed' dpkg -i "$(deb cmirror-dkms)"
+}
+
 # lvm2_deb FOLDER: lvm2 as it is installed, as a package that has its commands in FOLDER.
 lvm2_deb() {
 	local dir=/tmp/lvm2-${1//\//-}

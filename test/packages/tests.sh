@@ -4,6 +4,7 @@
 # wants the stock commands where the package has ours.
 . /mnt/src/test/packages/lib.sh
 
+module_source_install
 ok 'installed' dpkg -i "$(deb cmirror)" "$(deb cmirror-tests)"
 ok 'the sources are gone' umount --lazy /mnt/src
 like 'it has tests' "$(cmirror-test -a -n)" '/201-create.sh$'

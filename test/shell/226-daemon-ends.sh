@@ -23,7 +23,7 @@ wait_for 20 "three members" has_members 1 1,2,3
 
 mirror data 48M
 wait_sync vg/data
-on_all 'mkdir -p /etc/cmirror && echo "daemon_return_timeout = 15" > /etc/cmirror/cmirror.conf'
+conf_set "$(rig_ids)" 'daemon_return_timeout = 15'
 for n in 1 2 3; do
 	stop $n
 	on $n 'ls /run/cmirror' | grep -q '^log-' || die "node $n: no file for its successor"

@@ -11,8 +11,8 @@
 log_format 1
 
 configure() { # configure LINE: the rest of cmirror.conf
-	on_all "mkdir -p /etc/cmirror; printf 'log_format = 1\n$1\n' > /etc/cmirror/cmirror.conf
-		pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done; clvmd"
+	conf_set "$(rig_ids)" 'log_format = 1' "$1"
+	on_all "pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done; clvmd"
 }
 journals_have() { cat "$RIG_DIR"/log/syslog-* | grep -cE "$1" || :; }
 is_said() { [ "$(journals_have "$1")" != 0 ]; }

@@ -123,7 +123,6 @@ fence_mode ok
 bg_wait lvs 90
 view_wait 2 'verdict, .nodes[2].state' 'warning node-down not-redundant down'
 arrays_boot 3 a b c
-stock_nodes_declare
 view_wait 2 verdict ok 60
 on 1 lvremove -qq -f vg/plain
 arrays_remove

@@ -89,7 +89,6 @@ echo '== a node boots without the storage of a VG, which then disappears everywh
 two_create
 crash_fenced 2
 arrays_boot 2 a b
-stock_nodes_declare
 view_wait 1 'verdict, .summary' 'warning vg-missing n2: no PV of VG two is visible'
 on 1 'vgchange -qq --lock-stop two && dmsetup remove --retry c'
 view_wait 2 'verdict, .problems[].nodes' 'warning vg-missing n1 n2'

@@ -38,11 +38,8 @@ on 2 vgchange --lockstart vg
 echo "== all is well, and stays as it is"
 mirror data 32M
 wait_sync vg/data
-is_well 1 health
-says warning health 'n2: cmirrord runs without the kernel module'
-is_well 2 module
-on 1 cmirrorctl accept-risk module-missing
-wait_for 30 "the acceptance" comes_to 2 ok module 'accepted: '
+is_well 2
+says ok module 'as cmirror.conf says'
 # udevd tidies its links when it has been idle for a while, and clvmd renews the view's caches.
 files() {
 	on 1 "udevadm settle

@@ -13,8 +13,8 @@ write_start() { bg 1 write dd if=/dev/zero of=/dev/vg/data bs=4k count=1 oflag=d
 disks_replace() { on 1 vgreduce --removemissing vg && disks_renew; }
 is_untagged() { ! on 1 lvs -a -o lv_tags vg | has cmirror_; }
 clvmd_configure() {
-	on 1 "mkdir -p /etc/cmirror; echo '$1' > /etc/cmirror/cmirror.conf
-		pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done; clvmd"
+	conf_set 1 "$1"
+	on 1 "pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done; clvmd"
 }
 
 echo 'Three legs become two by a manual repair; the mirror is inactive on node 2.'

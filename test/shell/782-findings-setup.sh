@@ -8,5 +8,5 @@
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/setup.sh"
 
-findings_run fencing_missing fencing_outdated vote_missing module_missing module_unused \
+findings_run fencing_missing fencing_outdated vote_missing module_missing \
 	port_blocked settings_conflict settings_differ fencing_unverified quorum_rules

@@ -35,7 +35,7 @@ array_replace a
 check_stamp waits
 
 echo "== repair_delay removes a failed leg, but no offline one"
-on_all 'mkdir -p /etc/cmirror && echo "repair_delay = 2" > /etc/cmirror/cmirror.conf'
+conf_set '1 2' 'repair_delay = 2'
 clvmd_restart
 on 1 cmirrorctl leg offline /dev/mapper/c vg/data
 array_fail c
@@ -45,7 +45,8 @@ sleep 12
 on 1 cmirrorctl leg online vg/data_mimage_2
 wait_for 60 "the repair" check_layout b/
 check_stamp delay
-on_all 'rm /etc/cmirror/cmirror.conf && lvchange -an vg'
+conf_set '1 2'
+on_all lvchange -an vg
 clvmd_restart
 array_replace c
 arrays_remove

@@ -10,7 +10,6 @@
 path() { on_all dmsetup message "$2" 0 "$1_path" "/dev/mapper/path-$2"; }
 queues() { on_all "dmsetup table $1 | grep -q queue_if_no_path"; }
 clvmd_kill() { on_all 'pkill -KILL -x "clvmd|cm-worker"; while pidof -q clvmd; do sleep .1; done'; }
-conf=/etc/cmirror/cmirror.conf
 
 # The arrays are maps from the start. Under a running mirror, a new map would be another LUN.
 array_restore() {
@@ -32,7 +31,8 @@ load_continues
 legs_are 'current current'
 
 clvmd_kill
-on_all "mkdir -p ${conf%/*}; echo 'no_path_timeout = 6' > $conf; clvmd"
+conf_set '1 2' 'no_path_timeout = 6'
+on_all clvmd
 
 echo "all paths are lost, and return one by one"
 path fail a
@@ -59,7 +59,8 @@ load_continues
 clvmd_kill
 path reinstate a
 fails queues a
-on_all "rm $conf; clvmd"
+conf_set '1 2'
+on_all clvmd
 wait_for 30 "queueing on a" queues a
 load_stop
 healed_check

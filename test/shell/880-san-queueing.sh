@@ -30,7 +30,8 @@ on 2 "echo 'devices { global_filter = [ \"r|/b4|\" ] }' > /etc/lvm/lvmlocal.conf
 
 echo "== the doctor"
 doctor_says '^ok'
-on 1 mv /etc/cmirror/cmirror.conf /tmp
+on 1 cp /etc/cmirror/cmirror.conf /tmp
+conf_set 1
 doctor_says '^warning .* without a limit on (((a|b|b2|b3)[,:]) ){4}a failed'
 no_path_retry 12
 wait_for 60 "a limit in multipathd" doctor_says '^ok'

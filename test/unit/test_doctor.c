@@ -448,9 +448,11 @@ static void module_goes(void)
 static void test_module(void)
 {
 	EDIT(MACHINE, "module=" CM_VERSION, "module=");
-	finds("?module", "installed, but not loaded");
+	finds("!module", "installed, but not loaded");
 	module_goes();
-	finds("?module", "not installed for kernel 6.1.0-9: mirrors ask cmirrord");
+	finds("!module", "not installed for kernel 6.1.0-9: no mirror can be activated here -> "
+			 "install cmirror-dkms " CM_VERSION " and the kernel's headers; or set "
+			 "client = \"connector\"");
 	module_goes();
 	EDIT(CONF, "auto", "module");
 	finds("!module", "requires it for cmirrord");
@@ -458,8 +460,9 @@ static void test_module(void)
 	EDIT(CONF, "auto", "connector");
 	finds("", "not used, as cmirror.conf says");
 	module_goes();
+	EDIT(CONF, "auto", "connector");
 	ANSWERS(STOCK_MODULE, 1, "");
-	finds("!module", "no mirror can be active");
+	finds("!module", "dm-log-userspace, which this kernel lacks");
 	ANSWERS(MODULE, 1, "");
 	finds("?module", "the next boot is without it");
 	EDIT(MACHINE, "module=", "module=0.0.");
@@ -641,20 +644,20 @@ static void test_setup(void)
 	EDIT(PEERS, "delay=30", "delay=30 proxy_witness=0");
 	finds("?cmirror.conf", "proxy_witness is 0 on n2, and 1 here");
 
-	module_goes();
+	ANSWERS(MODULE, 1, "");
 	ANSWERS(HEALTH, 0, VIEW("problem", "module-missing", "1"));
-	finds("?module -health", "not installed for kernel");
+	finds("?module -health", "loaded, but not installed");
 	ANSWERS(HEALTH, 0, VIEW("problem", "module-missing", "2"));
 	finds("?health", "in the view");
 	ANSWERS(HEALTH, 0, VIEW("notice", "boot-manual", "2"));
 	finds("?health", "in the view");
-	module_goes();
+	ANSWERS(MODULE, 1, "");
 	ANSWERS(HEALTH, 0, VIEW("accepted_notice", "module-missing", "1")
 		"\naccepted=module-missing:1\n");
-	finds("", "accepted: not installed for kernel");
-	module_goes();
-	ANSWERS(HEALTH, 0, "summary=x\n\naccepted=module-unused:2\n");
-	finds("?module", "not installed for kernel");
+	finds("", "accepted: loaded, but not installed");
+	ANSWERS(MODULE, 1, "");
+	ANSWERS(HEALTH, 0, "summary=x\n\naccepted=module-missing:2\n");
+	finds("?module", "loaded, but not installed");
 }
 
 static void test_legs(void)

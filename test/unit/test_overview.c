@@ -663,7 +663,7 @@ static void test_setup(void)
 	cluster(1);
 	EACH_NODE(n)
 		set(n, "", "{'setup':{'module':'absent', 'settings':{'token':'1'}}}");
-	setup_is("ok", "n1, n2, n3: cmirrord runs without", "no node has the module");
+	setup_is("warning module-missing", "", "no node has the module");
 	set(0, "setup", "{'module':'used'}");
 	set(1, "setup", "{'module':null}");
 	setup_is("warning module-missing", "", "one has it, one declines it, and one lacks it");

@@ -151,11 +151,6 @@ static struct risk risk_of(const struct judge *j, enum finding_id id, const char
 	return risk;
 }
 
-bool judge_view_has(const struct judge *j, enum finding_id id)
-{
-	return *fact_get(j->facts, SOURCE_HEALTH, risk_of(j, id, NULL).text);
-}
-
 void judge_raise_for(struct judge *j, enum finding_id id, const char *subject, const char *fmt, ...)
 {
 	struct risk risk = risk_of(j, id, subject);

@@ -80,8 +80,6 @@ void judge_raise_for(struct judge *j, enum finding_id id, const char *subject, c
  * has its kind, severity, text and advice. @name, unless NULL, precedes the text.
  */
 void judge_relay(struct judge *j, const char *name, const struct object *entry);
-/* Does the cluster view have this finding for this node, accepted or not? */
-bool judge_view_has(const struct judge *j, enum finding_id id);
 
 void judge_own_finding(void *j, enum finding_id id, const char *text, const char *advice);
 /* Says the findings of lib/report/prerequisites.h, which concern this node. */

@@ -76,39 +76,34 @@ void check_clvmd(struct judge *j)
 /* ---- module ---- */
 
 #define MODULE_INSTALL	"install cmirror-dkms " CM_VERSION " and the kernel's headers"
-#define STOCK_IS_SLOW	"mirrors ask cmirrord for each read and most writes"
-
-/* Only the view knows whether other nodes use the module. */
-static enum finding_id absence_of(const struct judge *j)
-{
-	return judge_view_has(j, FINDING_MODULE_MISSING) ? FINDING_MODULE_MISSING :
-							   FINDING_MODULE_UNUSED;
-}
 
 static void unloaded_judge(struct judge *j)
 {
-	bool is_wanted = fact_is(j->facts, SOURCE_CONF, "client", "module");
-	bool has_stock = fact_number(j->facts, SOURCE_MACHINE, "has_stock") ||
-			 j->facts->of[SOURCE_STOCK_MODULE].state != FACT_FAILED;
-	const char *kernel = fact_get(j->facts, SOURCE_MACHINE, "kernel");
-	const char *effect = is_wanted ? "cmirror.conf requires it for cmirrord to start" :
-			     has_stock ? STOCK_IS_SLOW :
-					 "dm-log-userspace is also missing, so no mirror can be "
-					 "active";
+	bool is_required = fact_is(j->facts, SOURCE_CONF, "client", "module");
 	bool is_installed = fact_is_got(j->facts, SOURCE_MODULE);
-	const char *cure = is_installed ? "modprobe dm-log-cmirror; look for a blacklist in "
-					  "/etc/modprobe.d" : MODULE_INSTALL;
-	char text[FINDING_BYTES];
 
-	(void)snprintf(text, sizeof(text), "%s%.100s: %s", is_installed ?
-		       "installed, but not loaded" : "not installed for kernel ",
-		       is_installed ? "" : kernel, effect);
-	if (is_installed && !is_wanted && !judge_process(j, "cmirrord"))
+	if (is_installed && !is_required && !judge_process(j, "cmirrord")) {
 		judge_skip(j, "installed; it is loaded when cmirrord starts");
-	else if (is_wanted || !has_stock)
-		judge_raise(j, FINDING_MODULE_REQUIRED, "%s\n%s", text, cure);
-	else
-		judge_raise(j, absence_of(j), "%s\n%s", text, cure);
+		return;
+	}
+	judge_raise(j, FINDING_MODULE_REQUIRED,
+		    "%s%.100s: %s\n%s; or set client = \"connector\" in cmirror.conf",
+		    is_installed ? "installed, but not loaded" : "not installed for kernel ",
+		    is_installed ? "" : fact_get(j->facts, SOURCE_MACHINE, "kernel"),
+		    is_required ? "cmirror.conf requires it for cmirrord to start" :
+				  "no mirror can be activated here",
+		    is_installed ? "modprobe dm-log-cmirror, and look for a blacklist in "
+				   "/etc/modprobe.d" : MODULE_INSTALL);
+}
+
+static void connector_judge(struct judge *j)
+{
+	if (!fact_number(j->facts, SOURCE_MACHINE, "has_stock") &&
+	    j->facts->of[SOURCE_STOCK_MODULE].state == FACT_FAILED)
+		judge_raise(j, FINDING_MODULE_REQUIRED, "cmirror.conf chooses dm-log-userspace, "
+			    "which this kernel lacks: no mirror can be activated here\n"
+			    "remove client from cmirror.conf, and " MODULE_INSTALL);
+	judge_ok(j, "not used, as cmirror.conf says");
 }
 
 static void users_judge(struct judge *j)
@@ -124,8 +119,9 @@ static void users_judge(struct judge *j)
 			names_add(&without, lv_name_of(log).text);
 	}
 	if (without.count)
-		finding_say(JUDGE_SINK(j), absence_of(j), "when convenient: lvchange -aln, then "
-			    "lvchange -aly", "loaded, but not used by %s", without.text);
+		finding_say(JUDGE_SINK(j), FINDING_MODULE_MISSING,
+			    "when convenient: lvchange -aln, then lvchange -aly",
+			    "loaded, but not used by %s", without.text);
 }
 
 void check_module(struct judge *j)
@@ -135,7 +131,7 @@ void check_module(struct judge *j)
 	if (!judge_wants(j, SOURCE_MACHINE, "/sys"))
 		return;
 	if (fact_is(j->facts, SOURCE_CONF, "client", "connector")) {
-		judge_ok(j, "not used, as cmirror.conf says");
+		connector_judge(j);
 		return;
 	}
 	if (!*loaded) {

@@ -19,10 +19,33 @@ static void program_need(struct layout *layout, const char *program, const char 
 			      package);
 }
 
+static void clients_check(struct layout *layout)
+{
+	bool has_sites = plan_site_count(layout->plan);
+	const char *lacking = NULL, *declining = NULL;
+
+	EACH_OF(node, layout, node) {
+		const char *client = setting_get(facts_file(node->facts, CM_CONF_FILE), "client");
+
+		if (client && !strcmp(client, "connector"))
+			text_join(&declining, ", ", node->name);
+		else if (!doc_flag(node->facts, "has_module"))
+			text_join(&lacking, ", ", node->name);
+	}
+	if (lacking)
+		layout_refuse(layout, "%s: mirrors need the kernel module: install cmirror-dkms "
+			      "and the headers of the running kernel%s", lacking, has_sites ? "" :
+			      ", or set client = \"connector\" in cmirror.conf");
+	if (declining)
+		(has_sites ? layout_refuse : layout_warn)(layout,
+			"%s: without the kernel module, %s: remove client from cmirror.conf",
+			declining, has_sites ? "two sites can lose writes" :
+			"an array that hangs stops the mirrors");
+}
+
 static void software_check(struct layout *layout)
 {
 	const struct plan *plan = layout->plan;
-	const char *without_module = NULL;
 
 	program_need(layout, "corosync", "corosync");
 	program_need(layout, "lvmlockd", "lvm2-lockd");
@@ -42,14 +65,7 @@ static void software_check(struct layout *layout)
 			      plan->quorum_device.name);
 	if (plan->file_system_count)
 		program_need(layout, "mkfs.gfs2", "gfs2-utils");
-	EACH_OF(node, layout, node)
-		if (!doc_flag(node->facts, "has_module"))
-			text_join(&without_module, ", ", node->name);
-	if (without_module)
-		(plan_site_count(plan) ? layout_refuse : layout_warn)(layout,
-			"%s: without the kernel module, %s: install cmirror-dkms and the headers "
-			"of the running kernel", without_module, plan_site_count(plan) ?
-			"two sites can lose writes" : "an array that hangs stops the mirrors");
+	clients_check(layout);
 }
 
 static void node_check(struct layout *layout, const struct layout_node *node)

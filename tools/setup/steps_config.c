@@ -71,7 +71,11 @@ static const char *cmirror_conf_of(const struct layout *layout, const struct lay
 	const struct layout_node *model = node->is_configured ? node : layout->reference ?: node;
 	const char *text = facts_file(model->facts, CM_CONF_FILE), *site = node->plan->site;
 	const char *timeout = setting_get(text, "no_path_timeout");
+	const char *client = setting_get(facts_file(node->facts, CM_CONF_FILE), "client");
 
+	/* Each node chooses its client itself. */
+	if (model != node && (client || setting_get(text, "client")))
+		text = setting_put(text, text_printf("client = \"%s\"", client ?: "auto"));
 	if (!timeout || !strcmp(timeout, "0") || plan->failover_s)
 		text = setting_put(text, text_printf("no_path_timeout = %u",
 						     layout->timeouts.no_path_s));

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/clvmd/common/client_obstacle.h"
 #include "daemons/clvmd/common/store_memory.h"
 #include "lib/daemon/lv_change.h"
 
@@ -116,6 +117,19 @@ int device_limits_check_memory(const char *list, uint64_t bytes, struct cm_errms
 			continue;
 		cm_err_wrap(err, "%s", e.node);
 		return -ENOMEM;
+	}
+	return 0;
+}
+
+int device_limits_check_client(const char *list, struct cm_errmsg *err)
+{
+	struct entry e;
+
+	while (entry_next(&list, &e)) {
+		if (strcmp(e.kind, "client") != 0 || !client_obstacle_explain(e.value, err))
+			continue;
+		cm_err_wrap(err, "%s", e.node);
+		return -ENOTSUP;
 	}
 	return 0;
 }

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
+#include "daemons/clvmd/worker/client_choice.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/origin_lock.h"
@@ -113,9 +114,12 @@ static int check_table(struct work *w, struct cm_errmsg *err)
 static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 {
 	const struct record *record = &change.t->record;
+	struct client_choice choice = { .client = change.before.client };
 	struct cmq_status s;
-	int r = cmq_status(change.before.log_uuid, &s, err);
+	int r = change.was_plain ? client_look(&choice, err) : 0;
 
+	if (!r)
+		r = cmq_status(change.before.log_uuid, &s, err);
 	if (!r)	/* an LV that was inactive concerns only the nodes that have joined it since */
 		r = temporary_mark_get(record->phase ? record_top(record) : w->dm_uuid) ?
 		    work_check_log_members(w, &s, err) : work_check_view(w, &s, err);
@@ -125,7 +129,7 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 		log_format_announce(&s, w->is_local_provider);
 	/* A log at rest does not say. */
 	change.has_passed_by = s.has_passed_by || was_parked();
-	change.client = change.was_plain ? s.client : change.before.client;
+	change.client = choice.client;	/* the leader judges the obstacle (work_limits.h) */
 	/* A cmirrord that was started anew meanwhile learns of it from the new table. */
 	if (change.was_plain || s.has_log || was_parked())
 		return 0;

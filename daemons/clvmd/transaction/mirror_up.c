@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "daemons/clvmd/transaction/other_cluster.h"
+#include "daemons/clvmd/worker/client_choice.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/scrub_legs.h"
 
@@ -32,7 +33,9 @@ int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errm
 
 	up->act.allows_missing = w->mir->has_log;
 	up->act.awaits_links = true;
-	r = act_log_up(&up->act, err);
+	r = client_choose(&up->client, err);
+	if (!r)
+		r = act_log_up(&up->act, err);
 	if (!r)
 		r = act_legs_up(&up->act, err);
 	if (r)
@@ -45,7 +48,7 @@ int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errm
 	if (r && *up->act.warning.text)
 		cm_err_wrap(err, "%s", up->act.warning.text);
 	if (!r)
-		r = cmq_preflight(w->mir, &up->act.devs, format, &up->client, &outsiders, err);
+		r = cmq_preflight(w->mir, &up->act.devs, format, &outsiders, err);
 	return r ? r : other_cluster_check(w->mir, &outsiders, err);
 }
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/transaction/lv_kind.h"
+#include "daemons/clvmd/worker/client_choice.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "lib/activate/activate.h"
@@ -222,7 +223,7 @@ static int take_prepare(struct work *w, struct cm_errmsg *err)
 	if (swap.layer)
 		r = swap.layer->check(w, true, err);
 	if (!r && !w->mir->is_plain)
-		r = log_check_room(w->mir, err);
+		r = log_check_room(w->mir, err) ?: client_choose(&swap.client, err);
 	if (!r)
 		r = cmq_status(NULL, &status, err);
 	if (r)
@@ -253,7 +254,7 @@ static int clustered_load(const struct work *w, struct cm_errmsg *err)
 	if (r)
 		return r;
 	format = log_format_for(w->mir, &act->devs, w->cluster_format);
-	r = cmq_preflight(w->mir, &act->devs, format, &swap.client, NULL, err);
+	r = cmq_preflight(w->mir, &act->devs, format, NULL, err);
 	act->table.device = swap.device;
 	return r ? r : act_reshape(act, format, swap.client, err);
 }

@@ -12,6 +12,7 @@
 #include "base/sysfs.h"
 #include "daemons/clvmd/common/device_limits.h"
 #include "daemons/clvmd/common/store_memory.h"
+#include "daemons/clvmd/worker/client_choice.h"
 #include "lib/activate/local_store.h"
 #include "lib/activate/pv_sectors.h"
 #include "lib/daemon/csnapd_ctl.h"
@@ -76,6 +77,16 @@ static void entry_say(const char *kind, const struct vgtext_pv *pv, uint64_t val
 		 *pv->path == '/' ? pv->path : "-");
 }
 
+/* Only the leader knows whether the change starts a mirror. */
+static void client_report(const struct work *w)
+{
+	struct client_choice choice;
+	struct cm_errmsg ignored;
+
+	if ((w->mir->is_plain || *w->action) && !client_look(&choice, &ignored) && choice.obstacle)
+		work_say(WORK_LINE_DEVICE "client - %u -", choice.obstacle);
+}
+
 void work_limits_report(const struct work *w, struct mir_dev lv)
 {
 	const struct queue_limits own = queue_limits_read(lv);
@@ -85,6 +96,7 @@ void work_limits_report(const struct work *w, struct mir_dev lv)
 	work_say(WORK_LINE_DEVICE "pvs - %" PRIu64 " -", vgtext_pvs_hash(w->pvs));
 	if ((*w->action || w->mir->is_store) && may_use_csnapd(w->mir))
 		work_say(WORK_LINE_DEVICE "memory - %" PRIu64 " -", store_memory_available_bytes());
+	client_report(w);
 	for (uint32_t i = 0; i < w->pvs->count; i++) {
 		const struct vgtext_pv *pv = &w->pvs->pv[i];
 		struct queue_limits disk;
@@ -166,9 +178,17 @@ int work_limits_check_store(const struct work *w, uint32_t chunk_sect, uint64_t 
 					  store_memory_bytes(chunk_sect, store_sect), err);
 }
 
+static bool starts_mirror(const struct mir *mir, const struct mir *next)
+{
+	for (uint32_t i = 0; i < next->snapshot_count; i++)
+		if (next->snapshot[i].mirror && !mir_snapshot_find(mir, next->snapshot[i].dm_uuid))
+			return true;
+	return mir->is_plain && !next->is_plain;
+}
+
 int work_limits_check(const struct work *w, const struct mir *next, struct cm_errmsg *err)
 {
-	int r = 0;
+	int r = starts_mirror(w->mir, next) ? device_limits_check_client(w->limits ?: "", err) : 0;
 
 	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
 		r = sub_check(w, mir_sub_at(next, i),

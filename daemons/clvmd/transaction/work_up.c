@@ -22,6 +22,7 @@
 #include "daemons/clvmd/transaction/mirror_up.h"
 #include "daemons/clvmd/transaction/site_check.h"
 #include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/worker/client_choice.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
@@ -328,12 +329,30 @@ static int take_down(struct cm_errmsg *err)
 	return u;
 }
 
+/* A store whose mirror is refused later would count as out of reach, and lose its snapshot. */
+static int check_client(const struct work *w, struct cm_errmsg *err)
+{
+	bool has_mirror = !up.mir->is_plain;
+	int r;
+
+	for (uint32_t i = 0; i < up.mir->snapshot_count; i++)
+		has_mirror |= up.mir->snapshot[i].mirror != NULL;
+	r = has_mirror ? client_choose(&up.data.client, err) : 0;
+	if (r == -ENOTSUP && w->is_all) {
+		const struct cm_errmsg cause = *err;
+
+		cm_err_set(err, "%.300s; or leave this node out by activating with -aly",
+			   cause.text);
+	}
+	return r;
+}
+
 static int prepare_devices(struct work *w, struct cm_errmsg *err)
 {
 	int r = check_cmirrord(w, err);
 
 	if (!r && !up.was_active)
-		r = dmdev_udev_has_room(err);
+		r = check_client(w, err) ?: dmdev_udev_has_room(err);
 	if (!r && !up.was_active && up.layer)
 		r = up.layer->check(w, up.record.is_exclusive, err);
 	if (!r && up.was_active && up.layer && up.before.is_exclusive && !up.record.is_exclusive)

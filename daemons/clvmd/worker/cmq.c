@@ -250,19 +250,11 @@ static bool needs_new_log(int r)
 	return r == CM_E_DISK_MAGIC || r == CM_E_DISK_CSUM || r == CM_E_DISK_UUID;
 }
 
-struct preflight {
-	enum mir_client *client;
-	struct cmq_outsiders *outsiders;
-};
-
 static void preflight_line(void *ctx, const char *key, const char *value)
 {
-	struct preflight *reply = ctx;
-	struct cmq_outsiders *list = reply->outsiders;
+	struct cmq_outsiders *list = ctx;
 	char *boot_id;
 
-	if (!strcmp(key, "client") && !strcmp(value, "kmod"))
-		*reply->client = MIR_CLIENT_MODULE;
 	if (strcmp(key, "outsider") || !list || list->count == DISK_SLOTS_MAX)
 		return;
 	list->at[list->count].nodeid = (uint32_t)strtoul(value, &boot_id, 10);
@@ -270,20 +262,20 @@ static void preflight_line(void *ctx, const char *key, const char *value)
 }
 
 /* Whenever a daemon comes or goes the members need a moment to agree: no reason to refuse. */
-static int preflight_call(const char *request, struct preflight *reply, struct cm_errmsg *err)
+static int preflight_call(const char *request, struct cmq_outsiders *list, struct cm_errmsg *err)
 {
 	static const struct timespec step = { .tv_nsec = 100 * 1000000 };
-	int r = call(request, preflight_line, reply, err);
+	int r = call(request, preflight_line, list, err);
 
 	for (uint32_t i = 0; r == -EAGAIN && i < SETTLE_STEPS; i++) {
 		(void)nanosleep(&step, NULL);
-		r = call(request, preflight_line, reply, err);
+		r = call(request, preflight_line, list, err);
 	}
 	return r;
 }
 
 int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
-		  enum mir_client *client, struct cmq_outsiders *outsiders, struct cm_errmsg *err)
+		  struct cmq_outsiders *outsiders, struct cm_errmsg *err)
 {
 	char request[CTL_REQ_MAX] = "preflight", dev[32], name[300], legs[KABI_LEGS_BYTES];
 	struct mir_live live;
@@ -315,8 +307,7 @@ int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t g
 		r = add_number(request, sizeof(request), "legs", "x", mir_legs_hash(mir));
 	if (r)
 		return r;
-	*client = MIR_CLIENT_STOCK;
-	r = preflight_call(request, &(struct preflight){ client, outsiders }, &why);
+	r = preflight_call(request, outsiders, &why);
 	if (needs_new_log(r))
 		cm_err_set(err, "%.300s: a wrong or damaged device? If it is the right one: "
 			   "lvchange --resync %s/%s (causes a full resync)", why.text,

@@ -62,10 +62,10 @@ struct cmq_outsiders {
 	} at[DISK_SLOTS_MAX];
 };
 
-/* Would a table with this log be served? *client: what it shall be loaded with. @outsiders may
- * be NULL. Waits up to 5 s for a membership that is settling. */
+/* Would a table with this log be served? @outsiders may be NULL. Waits up to 5 s for a
+ * membership that is settling. */
 int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
-		  enum mir_client *client, struct cmq_outsiders *outsiders,
+		  struct cmq_outsiders *outsiders,
 		  struct cm_errmsg *err) CM_MUST_CHECK;
 /* May @count more mirrors be activated in the cluster? -ENOSPC if not. */
 int cmq_room(uint32_t count, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -70,19 +70,15 @@ static void findings_take(const struct review *r, const json_t *node)
 	}
 }
 
-/* The module is optional, so only its use on another node shows that this one should have it. */
+/* A node that has chosen dm-log-userspace reports nothing. */
 static void module_judge(const struct review *r, const json_t *node)
 {
 	json_auto_t *finding = NULL;
-	bool is_wanted = false;
 
 	if (!doc_is(setup_of(r->merge, node), "module", "absent"))
 		return;
-	DOC_EACH_MEMBER(other, r->merge->nodes)
-		is_wanted |= doc_is(setup_of(r->merge, other), "module", "used");
-	finding = finding_make(is_wanted ? FINDING_MODULE_MISSING : FINDING_MODULE_UNUSED, NULL,
-			       "cmirrord runs without the kernel module, so writes can be lost in "
-			       "rare cases");
+	finding = finding_make(FINDING_MODULE_MISSING, NULL,
+			       "cmirrord runs without the kernel module, which mirrors need");
 	node_raise(r, node, finding);
 }
 

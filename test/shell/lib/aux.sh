@@ -15,6 +15,19 @@ aux_handover() {
 	for vg in $vgs; do check_handover "$vg" || return 1; done
 }
 
+has_module() { [[ ,$RIG_MODULE, =~ ,(all|$1), ]]; } # has_module NODE
+
+# conf_set "NODES" [LINE...]: their cmirror.conf has these lines, and the client that the rig chose.
+conf_set() {
+	local n lines
+	for n in $1; do
+		lines=("${@:2}")
+		has_module "$n" || lines=('client = "connector"' "${lines[@]}")
+		on "$n" "mkdir -p /etc/cmirror && printf '%s\n' ${lines[*]@Q} |
+			sed '/^\$/d' > /etc/cmirror/cmirror.conf"
+	done
+}
+
 # log_format 1|2: from now on, until the script ends. With 1, writes wait when a leg fails.
 log_format() {
 	aux_log_format=$1
@@ -53,7 +66,7 @@ aux_clients_check() {
 	local n want has
 	for n in $(rig_live); do
 		want=connector
-		case ,$RIG_MODULE, in *,all,* | *,"$n",*) want=kmod ;; esac
+		! has_module "$n" || want=kmod
 		has=$(get_status "$n" client)
 		[ "$has" = $want ] || die "node $n: the client is '$has', not $want"
 	done

@@ -5,19 +5,6 @@
 # signal NODE SIGNAL DAEMON
 signal() { on "$1" "kill -$2 \$(cat /run/$3.pid)"; }
 
-# Health warns of a node without the module beside one with it, unless cmirror.conf says so. Call
-# this again after a boot.
-stock_nodes_declare() {
-	local n
-	for n in $(rig_live); do
-		[[ ${RIG_MODULE-} != [0-9]* || ,$RIG_MODULE, == *,$n,* ]] ||
-			on "$n" 'mkdir -p /etc/cmirror && cd /etc/cmirror &&
-				{ grep -qs ^client cmirror.conf ||
-					echo "client = \"connector\"" >> cmirror.conf; }'
-	done
-}
-stock_nodes_declare
-
 # view_is NODE FILTER VALUE: by jq. `verdict` is the health and the kinds of the problems.
 view_is() {
 	local found file=$RIG_DIR/log/view

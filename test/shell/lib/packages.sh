@@ -9,7 +9,11 @@ apt_on() {
 		-o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null \
 		-o Dpkg::Use-Pty=0 ${*:2} > /dev/null"
 }
-deb() { echo "/usr/local/share/debs/$1_*.deb"; }
+# deb PACKAGE: cmirror comes with the module's source, on which it depends.
+deb() {
+	[ "$1" != cmirror ] || printf '%s ' "$(deb cmirror-dkms)"
+	echo "/usr/local/share/debs/$1_*.deb"
+}
 
 # A cluster with a shared VG, and then our package on every node.
 packages_up() {

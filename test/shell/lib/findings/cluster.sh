@@ -68,7 +68,6 @@ vg_renew() {
 
 cluster_prepare() {
 	cluster_up
-	stock_nodes_declare
 	dbus_up 1
 	vg_create
 }
@@ -83,7 +82,6 @@ cluster_renew() {
 
 node_return() {
 	arrays_boot 2 a b c
-	stock_nodes_declare
 	wait_for 90 'vg/data on node 2' on 2 test -b /dev/vg/data
 }
 

@@ -3,11 +3,6 @@
 # Scenarios for the setup of the nodes. Both have the module.
 dlm_conf=/etc/dlm/dlm.conf
 
-conf_set() { on_each "$1" "mkdir -p /etc/cmirror && echo '$2' > /etc/cmirror/cmirror.conf"; }
-conf_clear() { on_each "$1" rm /etc/cmirror/cmirror.conf; }
-# shellcheck disable=SC2154 # of the scenario that runs
-notice_ended() { view_wait 1 ".notices | any(.kind == \"$kind\" and (.accepted | not))" false; }
-
 finding_fencing_missing() {
 	on 2 mount --bind /dev/null /host/rig/node/fence
 	raised 'fence agent /host/rig/node/fence is not installed'
@@ -54,41 +49,31 @@ finding_quorum_rules() {
 	ended
 }
 
-# client_switch NODES CLIENT: cmirror.conf keeps no trace of it.
+# client_switch NODE CLIENT: cmirror.conf keeps no trace of it.
 client_switch() {
-	local n
-	for n in $1; do
-		on "$n" lvchange -aln vg/data
-		conf_set "$n" "client = \"$2\""
-		daemon_end "$n" TERM cmirrord
-		on "$n" cmirrord
-		conf_clear "$n"
-		wait_for 30 "vg/data on node $n" on "$n" lvchange -aly vg/data
-	done
+	on "$1" lvchange -aln vg/data
+	conf_set "$1" "client = \"$2\""
+	daemon_end "$1" TERM cmirrord
+	on "$1" cmirrord
+	wait_for 30 "vg/data on node $1" on "$1" lvchange -aly vg/data
+	conf_set "$1"
 }
 
 finding_module_missing() {
 	client_switch 2 connector
 	raised 'n2: cmirrord runs without the kernel module'
+	advises 'install cmirror-dkms .* or set client = "connector"'
 	conf_set 2 'client = "connector"'
 	view_wait 1 verdict ok
-	conf_clear 2
-	follow 2 'cmirrorctl accept-risk'
+	conf_set 2
+	view_wait 1 verdict 'warning module-missing'
+	on 2 cmirrorctl accept-risk module-missing
 	view_wait 1 'verdict, .accepted_risks' 'ok module-missing:2'
 	on 1 cmirrorctl health --cluster | has '^ACCEPTED: n2: '
 	check_refusal 1 'no present risk' cmirrorctl accept-risk port-blocked
 	on 1 cmirrorctl accept-risk --delete module-missing
 	view_wait 1 verdict 'warning module-missing'
 	client_switch 2 auto
-	ended
-}
-
-finding_module_unused() {
-	client_switch '1 2' connector
-	raised 'without the kernel module|not used by vg/data'
-	advises 'reactivate the mirrors'
-	client_switch '1 2' auto
-	notice_ended
 	ended
 }
 
@@ -109,7 +94,7 @@ finding_settings_conflict() {
 	conf_set 2 'proxy_witness = 1'
 	raised 'proxy_witness is 0 on n1, and 1 on n2'
 	advises 'make proxy_witness the same'
-	conf_clear 2
+	conf_set 2
 	ended
 	on 2 "sed -i 's/use_lvmlockd = 1/use_lvmlockd = 0/' /etc/lvm/lvm.conf"
 	raised 'use_lvmlockd is 1 on n1, and 0 on n2'
