@@ -6,6 +6,9 @@
 #include <string.h>
 
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/metadata_search.h"
+#include "lib/metadata/mir_sub.h"
 
 #define LVS_TIMEOUT_S 60
 
@@ -31,6 +34,83 @@ struct redundancy redundancy_of(const struct mir *mir)
 	for (uint32_t i = 0; i < mir->tag_count; i++)
 		tag_take(&lv, mir->tag[i]);
 	return lv;
+}
+
+/* LVM also flags a PV whose leg the kernel has failed, so only the later text may show it. */
+static bool has_lost_leg(const struct mir *mir, const struct dm_config_node *later_vg)
+{
+	const struct dm_config_node *pvs = mir_src_child(later_vg, "physical_volumes");
+
+	for (const struct mir_sub *leg = mir->leg; leg < mir->leg + mir->leg_count; leg++) {
+		if (!mir_sub_is_complete(leg))
+			return true;
+		for (const struct dm_config_node *pv = pvs ? pvs->child : NULL; pv; pv = pv->sib)
+			if (mir_src_has_word(pv, "flags", "MISSING") &&
+			    mir_sub_uses_pv(leg, dm_config_find_str(pv->child, "id", "")))
+				return true;
+	}
+	return false;
+}
+
+/* Legs that are removed on purpose are not lost. */
+static uint32_t wanted_after(const struct redundancy *lv, uint32_t had, bool has_lost)
+{
+	if (lv->legs < had && has_lost)
+		return had > lv->legs_wanted ? had : lv->legs_wanted;
+	if (lv->legs != had && (lv->legs >= lv->legs_wanted || had >= lv->legs_wanted))
+		return 0;
+	return lv->legs_wanted;
+}
+
+/* Reading one LV visits all others, and a VG may have thousands of plain ones. */
+static bool may_lose_or_regain(const struct dm_config_node *lv)
+{
+	return mir_src_has_word(lv, "status", "VISIBLE") &&
+	       (mir_src_tag_suffix(lv, REDUNDANCY_TAG) ||
+		!strcmp(dm_config_find_str(lv->child, "segment1/type", ""), "mirror"));
+}
+
+static void trees_compare(const char *vg, const struct dm_config_tree *before,
+			  const struct dm_config_tree *after, redundancy_retag_fn *fn, void *ctx)
+{
+	const struct dm_config_node *old_vg = mir_src_vg(before, vg);
+	const struct dm_config_node *lvs = old_vg ? mir_src_child(old_vg, "logical_volumes") : NULL;
+	struct cm_errmsg ignored;
+
+	for (const struct dm_config_node *node = lvs ? lvs->child : NULL; node; node = node->sib) {
+		struct mir *old = NULL, *new = NULL;
+
+		if (may_lose_or_regain(node) &&
+		    !mir_any_from_tree(before, vg, node->key, &old, &ignored) &&
+		    !mir_any_from_tree(after, vg, node->key, &new, &ignored)) {
+			struct redundancy lv = redundancy_of(new);
+			uint32_t wanted = wanted_after(&lv, redundancy_of(old).legs,
+						       has_lost_leg(old, mir_src_vg(after, vg)));
+
+			if (wanted != lv.legs_wanted)
+				fn(ctx, &lv, wanted);
+		}
+		mir_free(old);
+		mir_free(new);
+	}
+}
+
+void redundancy_compare(const char *vg, const char *before, const char *after,
+			redundancy_retag_fn *fn, void *ctx)
+{
+	struct dm_config_tree *old, *new;
+
+	if (!metadata_has_missing_pv(before) && !metadata_has_missing_pv(after) &&
+	    !metadata_has_tag_prefix(before, REDUNDANCY_TAG))
+		return;
+	old = metadata_parse(before);
+	new = metadata_parse(after);
+	if (old && new)
+		trees_compare(vg, old, new, fn, ctx);
+	if (old)
+		dm_config_destroy(old);
+	if (new)
+		dm_config_destroy(new);
 }
 
 static void uuid_append(struct redundancy *lv, const char *dashed)

@@ -24,6 +24,14 @@ typedef void redundancy_fn(void *ctx, const struct redundancy *lv);
 struct redundancy redundancy_of(const struct mir *mir);
 
 /*
+ * Compares two versions of the metadata of @vg, between which plain LVM has run. Calls @fn for each
+ * LV of @after whose tag has to name @legs_wanted, or has to go if that is 0.
+ */
+typedef void redundancy_retag_fn(void *ctx, const struct redundancy *lv, uint32_t legs_wanted);
+void redundancy_compare(const char *vg, const char *before, const char *after,
+			redundancy_retag_fn *fn, void *ctx);
+
+/*
  * Call @fn for each tagged LV that this node sees. Reads the disks with lvs, without locks.
  * Returns 0 or an error of lvm_cmd_run(), in which case @fn was not called.
  */

@@ -9,6 +9,7 @@
 #include "daemons/clvmd/metadata/freed_stores.h"
 #include "daemons/clvmd/metadata/held_pvs.h"
 #include "daemons/clvmd/metadata/work_flush.h"
+#include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/metadata/discards.h"
 #include "lib/metadata/metadata_flush.h"
@@ -59,7 +60,14 @@ static struct {
 	struct commit_plan plan;
 	const char *options;
 	struct metadata_view view;
+	char *before;	/* the text that a command finds, if it can remove legs */
 } command;
+
+static void before_keep(const char *text)
+{
+	if (command.plan.use == EXTENTS_REALLOCATE || command.plan.use == EXTENTS_REMOVE)
+		command.before = strdup(text);
+}
 
 /* Each reader of the options cuts them into words. */
 static struct work *with_options(struct work *w)
@@ -78,6 +86,7 @@ static int checked_begin(struct work *w, struct cm_errmsg *err)
 
 	if (r || !command.view.lvm_text)
 		return r;
+	before_keep(command.view.lvm_text);
 	r = vgtext_pvs_from_text(command.view.lvm_text, w->vg, &w->pvs, err) ?:
 	    vg_commit_begin(&command.view, w->pvs, command.plan.use, 0, err);
 	return r < 0 ? r : 0;
@@ -89,11 +98,20 @@ static int unchecked_begin(struct work *w, struct cm_errmsg *err)
 	char *text = NULL;
 	int r = work_vg_read_as_command(with_options(w), &text, err);
 
-	if (!r)
+	if (!r) {
+		before_keep(text);
 		r = steps_begin(&(struct commit){ .vg = w->vg, .use = command.plan.use,
 						  .lvm_text = text }, err);
+	}
 	free(text);
 	return r == -ENOENT ? 0 : r;	/* the command will not find the VG either */
+}
+
+/* Returns whether that may have been another commit. */
+static bool lost_legs_record(struct work *w, const char *text)
+{
+	return command.before && text && metadata_is_shared(text) &&
+	       work_redundancy_follow(w, command.before, text);
 }
 
 /* Returns whether a PV is missing by now. */
@@ -104,6 +122,8 @@ static bool unchecked_flush(struct work *w)
 	int r = work_vg_read_as_command(with_options(w), &text, &err);
 	bool lacks_pv = r || metadata_has_missing_pv(text);
 
+	if (!r)
+		(void)lost_legs_record(w, text);
 	if (!r)
 		r = metadata_flush_text(text, w->vg, &err);
 	if (r && r != -ENOENT)
@@ -145,11 +165,14 @@ static int command_end(struct work *w)
 	(void)work_order_read();
 	if (command.plan.proof == PROOF_BY_CHECK) {
 		commit_check_end(&command.view);
+		if (command.view.newest && lost_legs_record(w, command.view.newest->text))
+			commit_check_end(&command.view);
 		work_flush_labels(&command.view);
 	} else if (unchecked_flush(w) && command.plan.proof == PROOF_BY_AGREEMENT) {
 		loss_announce(w);
 	}
 	metadata_view_close(&command.view);
+	free(command.before);
 	return 0;
 }
 

@@ -4,7 +4,7 @@
  *
  * Under the VG lock and before the first commit, free extents are reserved and the commit check
  * passes. Before the lock is released, the commits are flushed, and announced if they have missed
- * a PV. Blocks; for workers.
+ * a PV. The legs that another process's command has lost are recorded. Blocks; for workers.
  */
 #ifndef CM_CLVMD_VG_COMMIT_H
 #define CM_CLVMD_VG_COMMIT_H

@@ -10,6 +10,7 @@
 
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/daemon/alarm.h"
+#include "lib/metadata/transaction.h"
 #include "lib/mirror/redundancy.h"
 
 #define SCAN_LOCK CM_RUN_DIR "/redundancy.lock"
@@ -17,10 +18,10 @@
 /* ---- the tag ---- */
 
 /* @legs 0: only remove the present tag. */
-static void tag_replace(const struct redundancy *lv, uint32_t legs)
+static int tag_write(const struct redundancy *lv, uint32_t legs, struct cm_errmsg *err)
 {
 	char words[512], add[64] = "", del[64] = "";
-	struct cm_errmsg err;
+	int r;
 
 	if (legs)
 		(void)snprintf(add, sizeof(add), "\t--addtag=" REDUNDANCY_TAG "%u", legs);
@@ -28,9 +29,18 @@ static void tag_replace(const struct redundancy *lv, uint32_t legs)
 		(void)snprintf(del, sizeof(del), "\t--deltag=" REDUNDANCY_TAG "%u",
 			       lv->legs_wanted);
 	(void)snprintf(words, sizeof(words), "lvchange%s%s\t%s/%s", add, del, lv->vg, lv->lv);
-	if (work_vg_run(&(struct work_command){ .words = words }, &err))
-		work_say("log %s/%s: cannot update the record of lost legs: %s", lv->vg, lv->lv,
-			 err.text);
+	r = work_vg_run(&(struct work_command){ .words = words }, err);
+	if (r)
+		cm_err_wrap(err, "%s/%s: cannot update the record of lost legs", lv->vg, lv->lv);
+	return r;
+}
+
+static void tag_replace(const struct redundancy *lv, uint32_t legs)
+{
+	struct cm_errmsg err;
+
+	if (tag_write(lv, legs, &err))
+		work_say("log %s", err.text);
 }
 
 bool work_redundancy_tag(const struct mir *mir, uint32_t legs)
@@ -49,6 +59,53 @@ void work_redundancy_untag(const struct mir *mir, uint32_t legs)
 
 	if (lv.legs_wanted && legs >= lv.legs_wanted)
 		tag_replace(&lv, 0);
+}
+
+struct follow {
+	struct work *work;
+	const char *text;
+	bool has_written;
+};
+
+/* LVM gets only the PVs that the command has used, because its options may have hidden others. */
+static void follow_retag(void *ctx, const struct redundancy *lv, uint32_t legs)
+{
+	struct follow *follow = ctx;
+	struct work *w = follow->work;
+	struct cm_errmsg err;
+
+	if (!follow->has_written) {
+		vgtext_pvs_free(w->pvs);
+		w->pvs = NULL;
+		if (!vgtext_pvs_from_text(follow->text, w->vg, &w->pvs, &err))
+			work_disks_only(w, false);
+		transaction_select(w->vg, w->pvs);
+	}
+	follow->has_written = true;
+	if (tag_write(lv, legs, &err))
+		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
+}
+
+bool work_redundancy_follow(struct work *w, const char *before, const char *after)
+{
+	struct follow follow = { w, after, false };
+
+	redundancy_compare(w->vg, before, after, follow_retag, &follow);
+	return follow.has_written;
+}
+
+int work_redundancy_record(struct work *w, uint32_t legs, struct cm_errmsg *err)
+{
+	int r = work_read_any(w, false, err) ?: work_vg_lock(w, err);
+
+	if (!r) {
+		struct redundancy lv = redundancy_of(w->mir);
+
+		if (legs > lv.legs && legs > lv.legs_wanted)
+			r = tag_write(&lv, legs, err);
+	}
+	work_vg_unlock();
+	return r;
 }
 
 /* ---- the alarm ---- */

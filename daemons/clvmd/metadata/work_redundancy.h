@@ -19,4 +19,12 @@ bool work_redundancy_tag(const struct mir *mir, uint32_t legs);
 /* Remove the record, if @legs are as many as it asks for. */
 void work_redundancy_untag(const struct mir *mir, uint32_t legs);
 
+/*
+ * After a command of plain LVM, under its lock: updates the tags of w->vg for what it has changed
+ * between these two texts. Returns whether the metadata may have changed again.
+ */
+bool work_redundancy_follow(struct work *w, const char *before, const char *after);
+/* Takes the VG lock, and records that the LV of @w had @legs. 0 or an error of work_vg_lock(). */
+int work_redundancy_record(struct work *w, uint32_t legs, struct cm_errmsg *err) CM_MUST_CHECK;
+
 #endif

@@ -58,14 +58,33 @@ int job_finish(struct job_run *run)
 	return r ? r : job_end_removals(run) ?: job_mirror_stores(run);
 }
 
+static int loss_record(const struct model_lv *lv, struct cm_errmsg *err)
+{
+	struct work w = { .verb = "redundancy" };
+	int r;
+
+	(void)snprintf(w.vg, sizeof(w.vg), "%s", lv->vg->name);
+	(void)snprintf(w.lv, sizeof(w.lv), "%s", lv->listing.name);
+	(void)snprintf(w.dm_uuid, sizeof(w.dm_uuid), "%s", lv->dm_uuid);
+	r = work_redundancy_record(&w, lv->listing.legs_untagged, err);
+	mir_free(w.mir);
+	vgtext_pvs_free(w.pvs);
+	return r;
+}
+
 int job_redundancy(struct job_run *run)
 {
+	const struct model_lv *lv;
 	struct cm_errmsg err;
-	int r = work_redundancy_ops.prepare(NULL, &err);
+	int r, failure = 0;
 
+	dm_list_iterate_items(lv, &run->model->lvs)
+		if (lv->listed_ms && lv->listing.legs_untagged)
+			failure = loss_record(lv, &run->note) ?: failure;
+	r = work_redundancy_ops.prepare(NULL, &err);
 	if (r)
 		cm_err_set(&run->note, "cannot look for LVs that have lost legs: %s", err.text);
-	return r;
+	return r ?: failure;
 }
 
 int job_shared_vgs(struct job_run *run)

@@ -216,6 +216,25 @@ static void offline_pvs_tell(const struct listing_pass *pass)
 	}
 }
 
+static bool has_missing_pv(const struct mir_src *src)
+{
+	for (const struct dm_config_node *pv = src->pvs->child; pv; pv = pv->sib)
+		if (mir_src_has_word(pv, "flags", "MISSING"))
+			return true;
+	return false;
+}
+
+/* dmeventd repairs what plain LVM runs here. Unlike a command, it passes no step of ours. */
+static uint32_t legs_untagged(const struct listing_pass *pass, const struct model_lv *lv,
+			      const struct redundancy *now)
+{
+	uint32_t had = lv ? lv->listing.legs_untagged : 0;
+
+	if (lv && lv_is_foreign(lv) && lv->listing.legs > had && has_missing_pv(&pass->src))
+		had = lv->listing.legs;
+	return had > now->legs && had > now->legs_wanted ? had : 0;
+}
+
 static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 			 struct lv_listing *listing)
 {
@@ -228,6 +247,7 @@ static void listing_fill(struct listing_pass *pass, const struct mir *mir,
 	listing->extents = extent_map_hash(mir);
 	listing->legs = redundancy.legs;
 	listing->legs_wanted = redundancy.legs_wanted;
+	listing->legs_untagged = legs_untagged(pass, lv, &redundancy);
 	listing->fences = vg_policy_of(mir_vg_tags(mir)).fence_after_s != 0;
 	listing->placement = leg_placement_of(mir);
 	listing->stale = staleness_read(lv, mir, pass->copies, &marked);
@@ -286,7 +306,7 @@ static bool is_of_interest(const struct model_lv *lv, const struct dm_config_nod
 	for (const struct dm_config_value *tag = mir_src_list(node, "tags"); tag; tag = tag->next)
 		if (tag->type == DM_CFG_STRING && strstr(tag->v.str, REDUNDANCY_TAG))
 			return true;
-	return (lv && lv_is_active(lv)) ||
+	return (lv && (lv_is_active(lv) || lv->listing.legs > 1 || lv->listing.legs_untagged)) ||
 	       !strcmp(dm_config_find_str(node->child, "segment1/type", ""), "mirror");
 }
 

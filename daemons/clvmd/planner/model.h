@@ -104,6 +104,7 @@ struct lv_listing {
 	char name[CVW_NAME_BYTES];
 	bool is_understood;		/* the rest is set: it is a mirror, was one, or is active */
 	uint32_t snapshot_count, legs, legs_wanted;
+	uint32_t legs_untagged;		/* that it had before dmeventd's repair, or 0 */
 	char origin[CVW_DM_UUID_BYTES];	/* of a store, or "" */
 	bool fences;			/* its VG has a limit for cut-off nodes */
 	bool has_merge;			/* that runs here, or could */

@@ -54,6 +54,8 @@ void vg_summarize(struct plan *plan, struct model_lv *lv)
 
 	if (lv->listed_ms && lv->listing.legs < lv->listing.legs_wanted)
 		plan->redundancy_input += hash_text(lv->listing.legs, lv->listing.name);
+	if (lv->listed_ms && lv->listing.legs_untagged)
+		plan->redundancy_input += hash_text(0, lv->dm_uuid);
 	sync_note(lv);
 	if (!lv_is_active(lv))
 		return;
