@@ -23,11 +23,12 @@ for lv in one two; do
 done
 
 echo "== room for one more"
+on 1 "dmsetup create --concise 'void0,,,,0 128 zero;void1,,,,0 128 zero'"
+legs=$(on 1 dmsetup info -c --noheadings -o devno void0 void1 | sed 's/$/ 0/' | xargs)
 udev_stop
-on 1 "dmsetup create --concise 'void0,,,,0 128 zero;void1,,,,0 128 zero'
-	for i in {1..$((maximum - 3))}; do
-		echo other\$i,,,,0 128 cmirror cmirror-core 3 other\$i 128 nosync 2 \
-			/dev/mapper/void{0,1}\\ 0 1 handle_errors
+on 1 "for i in {1..$((maximum - 3))}; do
+		echo other\$i,,,,0 128 cmirror cmirror-core 3 other\$i 128 nosync 2 $legs \
+			1 handle_errors
 	done | paste -sd ';' | xargs -d '\\n' dmsetup create --concise"
 udev_start
 refused 'so 2 more do not fit.*-m0' -n set vg/one vg/two
