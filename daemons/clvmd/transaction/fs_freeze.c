@@ -237,6 +237,7 @@ static void freeze_hold(const struct dmdev_info *info, const char *marker)
 {
 	int lock = open(marker, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	struct outcome outcome = { .code = 0 };
+	bool holds_any = false;
 	struct layers layers;
 	char byte;
 
@@ -248,7 +249,9 @@ static void freeze_hold(const struct dmdev_info *info, const char *marker)
 	if (!outcome.code)
 		outcome = layers_freeze(&layers);
 	report(outcome);
-	if (!outcome.code)
+	for (size_t i = 0; !outcome.code && i < layers.stack.count; i++)
+		holds_any |= layers.held[i] >= 0;
+	if (holds_any)	/* otherwise the marker would make the monitor see a freeze */
 		(void)!read(STDIN_FILENO, &byte, 1);
 	for (size_t i = layers.fs ? layers.stack.count : 0; i--;)
 		release(layers.stack.dev[i], layers.fs[i], layers.held[i]);
