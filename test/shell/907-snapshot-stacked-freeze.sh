@@ -82,7 +82,8 @@ on_all 'dmsetup remove --retry vg-datap{1..4}'
 on 1 lvremove -y vg/data
 
 echo "== a set, with one file system on a nested VG over both LVs"
-for lv in left right; do mirror $lv 8M --nosync; done
+for lv in left right; do on 1 lvcreate -qq -y -asy -L 8M -n $lv vg; done
+on 2 lvchange -asy vg/left vg/right
 nested="--config devices/scan_lvs=1 --devices /dev/vg/left,/dev/vg/right"
 on 2 "lvm.plain vgcreate $nested -qq -s 1M inner /dev/vg/{left,right} &&
 	lvm.plain lvcreate $nested -qq -y -l 100%FREE -n both inner"
@@ -95,4 +96,5 @@ on 1 "printf '%s\n' '0 14336 linear /dev/vg/left_set 2048' \
 fs_is_clean /dev/mapper/copy both
 on 1 dmsetup remove --retry copy
 on 2 'umount /run/fs/both && rmdir /run/fs/both && dmsetup remove --retry inner-both'
+on 2 lvchange -an vg/left vg/right
 on 1 lvremove -y vg/left vg/right
