@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -17,6 +18,7 @@
 
 #include "base/clock.h"
 #include "base/dlm_recovery.h"
+#include "lib/locking/vg_turns.h"
 
 /* Numbers of daemons/lvmlockd/lvmlockd-client.h. */
 #define LOCKD_ENOLS		210
@@ -283,18 +285,26 @@ void lvmlockd_lv_release(const struct lvmlockd_lv *lv, int fd)
 	(void)close(fd);
 }
 
-/*
- * lvmlockd is silent while earlier commands of this node have their turns. That time counts against
- * @until_ms, and not against the limit for a reply, unless the lockspace stands still.
- */
-static void vg_turn_await(int fd, const char *vg_name, uint64_t until_ms)
+/* The time starts again whenever an earlier command of this node has had its turn. */
+static bool is_overdue(const char *vg_name, uint64_t since_ms, unsigned int wait_s)
 {
+	uint64_t released_ms = vg_turns_read(vg_name).released_ms;
+
+	return cm_clock_ms() >= MAX(since_ms, released_ms) + wait_s * 1000ull;
+}
+
+/* lvmlockd is silent while another command of this node holds the lock. */
+static int vg_reply_await(int fd, const char *vg_name, unsigned int wait_s, struct cm_errmsg *err)
+{
+	uint64_t asked_ms = cm_clock_ms();
 	char dir[PATH_MAX];
 
 	(void)snprintf(dir, sizeof(dir), "/sys/kernel/dlm/lvm_%s", vg_name);
-	while (cm_clock_ms() + LVMLOCKD_TIMEOUT_S * 1000ull < until_ms && !dlm_is_recovering(dir) &&
-	       !poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, VG_RETRY_MS))
-		;
+	while (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, 1000) <= 0)
+		if (is_overdue(vg_name, asked_ms, LVMLOCKD_TIMEOUT_S) &&
+		    (is_overdue(vg_name, asked_ms, wait_s) || dlm_is_recovering(dir)))
+			return protocol_error(err, -ETIMEDOUT);
+	return 0;
 }
 
 int lvmlockd_vg_hold(const char *vg_name, const char *vg_lock_args, enum lvmlockd_mode mode,
@@ -304,17 +314,14 @@ int lvmlockd_vg_hold(const char *vg_name, const char *vg_lock_args, enum lvmlock
 	struct lvmlockd_lv lv = { .vg_name = vg_name, .vg_lock_args = vg_lock_args };
 	struct lvmlockd_reply reply;
 	int r = 0, conn = connect_to(err);
-	uint64_t until_ms = cm_clock_ms() + wait_s * 1000ull;
+	uint64_t begin_ms = cm_clock_ms();
 
 	if (conn < 0)
 		return conn;
 	for (;;) {	/* lvmlockd tries for some seconds itself */
-		r = request_send(conn, "lock_vg", mode_word[mode], NULL, &lv, err);
-		if (r)
-			break;
-		vg_turn_await(conn, vg_name, until_ms);
-		r = reply_read(conn, &reply, err);
-		if (r || reply.op_result != -EAGAIN || cm_clock_ms() >= until_ms)
+		r = request_send(conn, "lock_vg", mode_word[mode], NULL, &lv, err) ?:
+		    vg_reply_await(conn, vg_name, wait_s, err) ?: reply_read(conn, &reply, err);
+		if (r || reply.op_result != -EAGAIN || is_overdue(vg_name, begin_ms, wait_s))
 			break;
 		(void)nanosleep(&step, NULL);
 	}

@@ -64,7 +64,7 @@ int lvmlockd_query_lv_on(int *fd, const struct lvmlockd_lv *lv, enum lvmlockd_mo
  * metadata waits meanwhile. lvmlockd frees it when this process ends, however that comes.
  *
  * @wait_s  asks again for so long while somebody else has it; a dead node's lock is free once it is
- *          fenced
+ *          fenced. The time starts again with each transaction of this node (vg_turns.h).
  *
  * Returns 0 and *fd (lvmlockd_vg_release()); errors as above, -EAGAIN: others had it all the time.
  */

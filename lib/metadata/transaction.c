@@ -2,14 +2,17 @@
 #include "lib/metadata/transaction.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/process.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/locking/vg_turns.h"
 #include "lib/lvm/hung_devices.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/shadow_vg.h"
@@ -32,7 +35,24 @@ int transaction_begin(const char *vg, const char *lock_args, unsigned int wait_s
 	CM_ASSERT(!transaction_is_open());
 	(void)snprintf(held.vg, sizeof(held.vg), "%s", vg);
 	(void)snprintf(held.lock_args, sizeof(held.lock_args), "%s", lock_args);
-	return lvmlockd_vg_hold(vg, lock_args, LVMLOCKD_EX, wait_s, &held.lock_fd, err);
+	for (;;) {
+		uint64_t asked_ms = cm_clock_ms();
+		int fd, r = lvmlockd_vg_hold(vg, lock_args, LVMLOCKD_EX, wait_s, &fd, err);
+		struct vg_turns turns;
+		bool gives_way;
+
+		if (r)
+			return r;
+		turns = vg_turns_read(vg);
+		gives_way = vg_turns_grant(&turns, asked_ms, cm_clock_ms());
+		vg_turns_write(vg, turns);
+		if (!gives_way) {
+			held.lock_fd = fd;
+			return 0;
+		}
+		lvmlockd_vg_release(vg, lock_args, fd);
+		(void)poll(NULL, 0, VG_TURNS_PAUSE_MS);
+	}
 }
 
 bool transaction_is_open(void)
@@ -42,8 +62,13 @@ bool transaction_is_open(void)
 
 void transaction_end(void)
 {
-	if (transaction_is_open())
+	if (transaction_is_open()) {
+		struct vg_turns turns = vg_turns_read(held.vg);
+
+		turns.released_ms = cm_clock_ms();
+		vg_turns_write(held.vg, turns);
 		lvmlockd_vg_release(held.vg, held.lock_args, held.lock_fd);
+	}
 	held.lock_fd = -1;
 	hung_devices_unpin();
 }

@@ -58,9 +58,10 @@ part_cluster() {
 }
 
 part_changes() {
-	# Health reports a new mirror until it is in sync.
+	# Health reports a new or extended mirror until it is in sync.
 	judge=: at_once '1 2' "$changes" 'lvcreate -qq -y -m1 -l1 -n c@ vg'
 	active_are "$changes" "$changes"
+	judge=: at_once '1 2' "$changes" 'lvextend -qq -l+1 vg/c@'
 	wait_for 120 "good health" health_is_good 1
 	at_once '1 2' "$changes" 'lvcreate -qq -s -l2 -n s@ vg/c@'
 	at_once '1 2' "$changes" 'lvremove -qq -y vg/c@'
@@ -74,8 +75,8 @@ part_beside() {
 		lvcreate -qq -y -an -Zn -m1 -l1 -n b@ vg"
 	while bg_runs stream; do
 		began=$SECONDS
-		on 2 'lvchange -aly vg/m1 && lvchange -aln vg/m1'
-		echo "node 2 started and stopped a mirror in $((SECONDS - began)) s"
+		on 2 'lvchange -aly vg/m1 && lvextend -qq -l+1 vg/m1 && lvchange -aln vg/m1'
+		echo "node 2 started, extended and stopped a mirror in $((SECONDS - began)) s"
 	done
 	bg_wait stream
 }
