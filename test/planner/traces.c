@@ -537,7 +537,7 @@ static void offered_paths(void)
 
 static void inactive_logs(void)
 {
-	const struct model_vg *vg;
+	struct model_vg *vg;
 
 	begin(2);
 	vg = model_lv_find(&node.model, "0")->vg;
@@ -557,6 +557,8 @@ static void inactive_logs(void)
 	OK(!vg_read_is_stuck(vg, node.now_ms), "a slow read is not stuck");
 	run_until(90);
 	OK(vg_read_is_stuck(vg, node.now_ms), "a hung one is");
+	vg->metadata.heard_ms = node.now_ms - 1000;
+	OK(!vg_read_is_stuck(vg, node.now_ms), "unless it still lists LVs on a busy node");
 	jobs[JOB_METADATA] = (struct behavior){ .takes_ms = JOB_MS, .result = -EAGAIN };
 	run_until(96);
 	OK(vg_read_is_stuck(vg, node.now_ms), "and so is a failed one");

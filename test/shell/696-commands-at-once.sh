@@ -9,7 +9,7 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 
-count=${CM_AT_ONCE:-40} changes=${CM_CHANGES_AT_ONCE:-20}
+count=${CM_AT_ONCE:-40} changes=${CM_CHANGES_AT_ONCE:-20} alarms=0
 
 # It rightly warns of the generated mirrors that have never been active.
 health_is_good() {
@@ -29,13 +29,14 @@ at_once() {
 	done
 	while bg_runs crowd1 || bg_runs crowd2; do
 		for n in 1 2; do
-			${judge:-health_is_good} $n || die "an alarm on node $n during $3"
+			${judge:-health_is_good} $n || ((++alarms))
 		done
 		[ -n "${judge-}" ] || ((++looks))
 		sleep 2
 	done
 	for n in $1; do bg_wait "crowd$n"; done
-	echo "$2 times $3 on node $1: $((SECONDS - began)) s, $looks checks of health"
+	echo "$2 times $3 on node $1: $((SECONDS - began)) s," \
+		"$looks checks of health, $alarms alarms so far"
 }
 active_are() {
 	local n found
@@ -97,4 +98,5 @@ on 2 vgchange -qq --lock-start vg
 mirrors_in_sync=1 mirrors_generate "$count"
 wait_for 120 "good health" health_is_good 1
 for part in ${CM_PARTS:-requests local cluster changes beside}; do "part_$part"; done
+((alarms == 0)) || die "health was not good $alarms times"
 aux_vgs_remove

@@ -36,21 +36,21 @@ static bool has_place(pid_t pid)
 	return true;
 }
 
-static void command_start(char nr, enum manner manner, unsigned int stall_ms)
+static void command_start(int nr, enum manner manner, unsigned int stall_ms)
 {
-	command[(int)nr] = process_fork((struct process){ .orphan_signal = SIGKILL });
-	if (!command[(int)nr]) {
+	command[nr] = process_fork((struct process){ .orphan_signal = SIGKILL });
+	if (!command[nr]) {
 		if (manner == BYPASSES)
 			command_queue_bypass();
 		command_queue_enter(dir, stall_ms);
 		command_queue_enter(dir, stall_ms);	/* as a command that it starts would */
 		if (manner == LEAVES)
 			command_queue_leave();
-		if (write(started[1], &nr, 1) == 1)
+		if (write(started[1], &nr, sizeof(nr)) > 0)
 			pause();
 		_exit(0);
 	}
-	while (manner == STAYS && !has_place(command[(int)nr]))
+	while (manner == STAYS && !has_place(command[nr]))
 		(void)poll(NULL, 0, 2);
 	(void)poll(NULL, 0, 2);	/* the order is by milliseconds */
 }
@@ -65,10 +65,10 @@ static void command_end(int nr)
 /* The number of the next command that runs, or -1. */
 static int next_started(int wait_ms)
 {
-	char nr;
+	int nr;
 
 	if (poll(&(struct pollfd){ .fd = started[0], .events = POLLIN }, 1, wait_ms) != 1 ||
-	    read(started[0], &nr, 1) != 1)
+	    read(started[0], &nr, sizeof(nr)) <= 0)
 		return -1;
 	return nr;
 }
@@ -77,7 +77,7 @@ static void test_order(int wait_ms)
 {
 	int count = 0;
 
-	for (char nr = 0; nr < RUNNING + 3; nr++)
+	for (int nr = 0; nr < RUNNING + 3; nr++)
 		command_start(nr, STAYS, NEVER_MS);
 	for (int i = 0; i < RUNNING; i++)
 		count += (unsigned int)next_started(wait_ms) < RUNNING;
@@ -106,7 +106,7 @@ static void test_leave(int wait_ms)
 {
 	for (int nr = 0; nr < COMMANDS; nr++)
 		command_end(nr);
-	for (char nr = 0; nr <= RUNNING; nr++) {
+	for (int nr = 0; nr <= RUNNING; nr++) {
 		command_start(nr, LEAVES, NEVER_MS);
 		IS_INT(next_started(wait_ms), nr, "a place that was given up is free");
 	}

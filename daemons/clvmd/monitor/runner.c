@@ -293,6 +293,8 @@ static void messages_read(struct model *model)
 		const struct report *report = &message.report;
 		struct job *job = report->zero ? NULL : job_of(model, report->pid);
 
+		if (job)
+			job->heard_ms = cm_clock_ms();
 		if (report->zero)
 			work_say("%.*s", (int)len - 1, message.line);
 		else if (job && report->is_end)

@@ -62,6 +62,7 @@ struct job {
 	int result;			/* of the last run: 0, JOB_DEFERRED or a negative code */
 	uint32_t failures;		/* in a row */
 	uint64_t started_ms, ended_ms;	/* 0 = never */
+	uint64_t heard_ms;		/* its last fact; the runner sets it */
 	uint64_t took_ms;		/* the last run that has ended */
 	uint64_t input, changed_ms;	/* of the last run, and since when it has differed */
 	uint64_t queued_ms;		/* since when it waits for other jobs; 0 = it does not */

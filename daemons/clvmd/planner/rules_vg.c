@@ -153,7 +153,7 @@ bool vg_read_is_stuck(const struct model_vg *vg, uint64_t now_ms)
 
 	/* With -EAGAIN it has read everything, and only has to verify a table again. */
 	return (job->result < 0 && job->result != -EAGAIN) ||
-	       (job->state != JOB_IDLE && now_ms > job->started_ms + limit_ms);
+	       (job->state != JOB_IDLE && now_ms > MAX(job->started_ms, job->heard_ms) + limit_ms);
 }
 
 /* The nodes take turns, so that all but the first usually find nothing to do. */
