@@ -21,8 +21,8 @@
 #include "base/clock.h"
 
 #define BYPASS_VARIABLE	"CMIRROR_NO_QUEUE"
-#define STEP_MS		20U	/* between two looks, for each command that waits ahead */
-#define PAUSE_MAX_MS	2000U
+#define STEP_MS		100U	/* between two looks, for each command that waits ahead */
+#define PAUSE_MAX_MS	5000U
 
 static int place_fd = -1;
 

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "lib/daemon/ctl.h"
 #include "lib/daemon/pacemaker.h"
 #include "lib/report/overview/merge.h"
 #include "lib/report/overview/overview.h"
@@ -26,13 +27,22 @@
 #define UNPACK_CPU_MS	150U	/* at least, however late this process gets to run */
 #define SPENT_MAX_MS	500U	/* the nodes need the rest to report a daemon that hangs */
 
+/* Returns -EINPROGRESS if clvmd is late, but has answered a request that needs no work. */
 static int survey_ask(const char *socket, uint64_t end_ms, uint64_t slack_ms, struct reply *reply,
 		      struct cm_errmsg *err)
 {
+	struct pollfd ping = { .fd = ctl_client_send(socket, "peers", 1, err), .events = POLLIN };
 	char request[48];
+	int r;
 
+	if (ping.fd < 0)
+		return ping.fd;
 	(void)snprintf(request, sizeof(request), "survey end_ms=%" PRIu64, end_ms);
-	return reply_ask_by(reply, socket, request, end_ms + slack_ms + REPLY_MS, err);
+	r = reply_ask_by(reply, socket, request, end_ms + slack_ms + REPLY_MS, err);
+	if (r == -ETIMEDOUT && poll(&ping, 1, 0) > 0)
+		r = -EINPROGRESS;
+	(void)close(ping.fd);
+	return r;
 }
 
 static json_t *report_unpack(const struct object *node)
@@ -82,7 +92,8 @@ static json_t *failure_of(int result)
 
 	(void)gethostname(name, sizeof(name) - 1);
 	doc_set_text(answer, "name", name);
-	doc_set_text(answer, "error", result == -EOPNOTSUPP ? "older" : "busy");
+	doc_set_text(answer, "error", result == -EOPNOTSUPP ? "older" :
+		     result == -EINPROGRESS ? "slow" : "busy");
 	if (result == -ECONNREFUSED)
 		doc_set_text(answer, "error", pacemaker_is_standby() ? "own-standby" : "stopped");
 	return answer;
