@@ -40,8 +40,8 @@ vg_up
 fence_mode hold
 for n in 1 2; do crash $n; done
 wait_for 40 "loss of quorum on node 3" no_quorum
-# More reads than the kernel's window has slots.
-bg 3 reads "seq 80 | xargs -P 80 -I @ \
+# More reads than the kernel's window has slots, of chunks that it does not know to be copied.
+bg 3 reads "seq 301 380 | xargs -P 80 -I @ \
 	dd if=/dev/vg/exclusive-snap of=/dev/null bs=4k skip=@ count=1 iflag=direct status=none"
 wait_for 60 'the held reads' reads_are_held
 bg_runs reads
