@@ -14,6 +14,7 @@
 #include "lib/daemon/paths.h"
 
 #define COMMAND_QUEUE_DIR	CM_RUN_DIR "/command-queue"
+#define COMMAND_QUEUE_URGENT_DIR CM_RUN_DIR "/command-queue-urgent"
 #define COMMAND_QUEUE_RUNNING	8U
 #define COMMAND_QUEUE_STALL_MS	20000U
 

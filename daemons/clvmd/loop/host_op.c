@@ -424,6 +424,8 @@ void op_tick(struct host *h, uint64_t now_ms)
 			continue;
 		if (op->state != OP_RESOLVE && op->deadline_ms <= now_ms)
 			on_deadline(h, op);
+		else if (op->state == OP_QUEUED && op->conn && ctl_is_closed(op->conn))
+			op_finish(h, op, -ECANCELED, "its client has left before its turn");
 		else if (op->state == OP_QUEUED && !must_queue(h, op))
 			op_lock(h, op);
 	}

@@ -6,10 +6,12 @@
 
 #include "daemons/clvmd/loop/host.h"
 #include "lib/daemon/cluster_request.h"
+#include "lib/daemon/command_queue.h"
 #include "lib/daemon/lg.h"
 
 #define TIMEOUT_MS	45000U
-#define SENT_MAX	4U	/* of one verb, by this node */
+#define SENT_MAX	COMMAND_QUEUE_RUNNING	/* of one verb, by this node */
+#define RESENDS_MAX	20U	/* one in each tick */
 #define HUNG_MAX	8U	/* workers of one verb; then it is refused */
 
 static void text_set(struct cvw_msg *msg, int code, const char *text)
@@ -137,13 +139,14 @@ static bool request_is_free(const void *request)
 	return !((const struct request *)request)->conn;
 }
 
+/* A silent node keeps a request open. Once its client has gone, it must not delay the others. */
 static bool has_turn(const struct host *h, const struct request *request)
 {
 	uint32_t ahead = 0;
 
 	pool_for_each(struct request, other, &h->requests.made)
 		ahead += other->conn && other->serial < request->serial &&
-			 !strcmp(other->verb, request->verb);
+			 !ctl_is_closed(other->conn) && !strcmp(other->verb, request->verb);
 	return ahead < SENT_MAX;
 }
 
@@ -161,7 +164,7 @@ static void queue_advance(struct host *h)
 	pool_for_each(struct request, request, &h->requests.made) {
 		if (!request->conn || request->deadline_ms)
 			continue;
-		if (!host_is_quorate(h) || ctl_is_closed(request->conn)) {
+		if (!host_is_quorate(h)) {
 			ctl_error(request->conn, -EAGAIN,
 				  "this node has no quorum: start more nodes of the cluster");
 			ctl_end(request->conn);
@@ -190,6 +193,16 @@ void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 	queue_advance(h);
 }
 
+/* Release 0.4.0 has 16 workers for all verbs, and refuses further requests in these words. */
+static bool will_resend(struct request *request, const struct cvw_msg *reply)
+{
+	if (reply->code != -EBUSY || strcmp(reply->text, cm_strerror(-EBUSY)) != 0 ||
+	    request->resend_count == RESENDS_MAX)
+		return false;
+	request->busy_count++;
+	return true;
+}
+
 void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
 	if (msg->type == CVW_REQUEST) {
@@ -197,14 +210,15 @@ void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		int r = job_start(h, msg);
 
 		if (r) {
-			text_set(&refusal, r, cm_strerror(r));
+			text_set(&refusal, r, r == -EBUSY ? "earlier requests still hang" :
+							    cm_strerror(r));
 			host_send(h, &refusal);
 		}
 		return;
 	}
 	pool_for_each(struct request, request, &h->requests.made)
 		for (uint32_t i = 0; msg->op == request->msg.op && i < request->pending_count; i++)
-			if (request->pending[i] == from)
+			if (request->pending[i] == from && !will_resend(request, msg))
 				node_finish(h, request, i, msg->code, msg->text);
 	queue_advance(h);
 }
@@ -218,6 +232,12 @@ static void request_expire(struct host *h, struct request *request, uint64_t now
 			node_finish(h, request, i, CM_E_CLU_VERSION, "it runs an older release");
 		else if (now_ms >= request->deadline_ms)
 			node_finish(h, request, i, -ETIMEDOUT, "clvmd has not replied in time");
+	}
+	/* Only when the others have replied, so that no node runs it twice at a time. */
+	if (request->pending_count && request->busy_count >= request->pending_count) {
+		request->busy_count = 0;
+		request->resend_count++;
+		host_send(h, &request->msg);
 	}
 }
 

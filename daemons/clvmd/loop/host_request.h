@@ -58,6 +58,7 @@ struct request {
 	struct cvw_msg msg;
 	char verb[REQUEST_VERB_BYTES];
 	uint64_t serial;
+	uint32_t busy_count, resend_count;	/* of nodes that had no worker for it */
 	uint64_t deadline_ms;	/* 0 while it waits for its turn */
 	uint32_t pending_count, pending[CLU_NODES_MAX];	/* nodes that have not replied */
 };

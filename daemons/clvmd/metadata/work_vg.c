@@ -20,6 +20,7 @@
 #include "lib/metadata/transaction.h"
 
 #define VG_WAIT_S	30u	/* for another command that has the VG */
+#define CHANGE_WAIT_S	80u	/* for the changes of all nodes; less than HOST_TIMEOUT_S */
 #define WORDS_MAX	64
 
 static struct {
@@ -44,7 +45,8 @@ int work_vg_lock(struct work *w, struct cm_errmsg *err)
 	held.work = w;
 	if (!strcmp(w->mir->lock_type, "none"))
 		return 0;
-	r = work_vg_hold(w, w->mir->vg_lock_args, 0, err);
+	held.commit_flags = 0;
+	r = transaction_begin(w->vg, w->mir->vg_lock_args, CHANGE_WAIT_S, err);
 	/* What was read without the lock may be old. */
 	if (!r)
 		r = work_read_any(w, true, err);

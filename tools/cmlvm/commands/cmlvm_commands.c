@@ -45,6 +45,21 @@ static const struct command {
 	{ "vgremove", cmd_vgremove, true }, { "vgsplit", cmd_vgsplit, true },
 };
 
+/* A cluster manager fences a node whose stop is late, and writes wait for a full snapshot. */
+static void turn_await(const struct opts *opts)
+{
+	enum opt_activation activation;
+	bool is_urgent = !strcmp(opts->argv[0], "lvextend") || opts_has(opts, "lockstop") ||
+			 (opts_has(opts, "activate") &&
+			  !opts_activation(opts_value(opts, "activate"), &activation) &&
+			  opt_activation_is_off(activation));
+
+	if (opts_has_any(opts, "repair usepolicies"))
+		command_queue_bypass();
+	command_queue_enter(is_urgent ? COMMAND_QUEUE_URGENT_DIR : COMMAND_QUEUE_DIR,
+			    COMMAND_QUEUE_STALL_MS);
+}
+
 static int parsed_run(struct opts *opts)
 {
 	const char *name = opts->argv[0];
@@ -58,10 +73,7 @@ static int parsed_run(struct opts *opts)
 	if (opts_has_any(opts, "help longhelp version"))
 		return stock_exec(opts->argv);
 	ask_set_quiet(opts_count(opts, "quiet"));
-	/* A repair, or the extension of a snapshot that fills up, cannot wait. */
-	if (opts_has_any(opts, "repair usepolicies"))
-		command_queue_bypass();
-	command_queue_enter(COMMAND_QUEUE_DIR, COMMAND_QUEUE_STALL_MS);
+	turn_await(opts);
 	if (partial_activation_is_refused(opts) || former_pv_refuses(opts))
 		return STOCK_FAILED;
 	agent_command_prepare(opts);
