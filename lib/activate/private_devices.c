@@ -42,6 +42,42 @@ int private_devices_plan(const struct mir *mir, struct cm_errmsg *err)
 	return r;
 }
 
+static bool is_private(const struct dmdev_info *info)
+{
+	return strcmp(info->name, info->kernel_name) != 0;
+}
+
+bool private_devices_exist(const char *dm_uuid)
+{
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+
+	return *dm_uuid && !dmdev_info(dm_uuid, &info, &ignored) && is_private(&info);
+}
+
+/* A store is in the list of its origin. A name is not worth holding the writers for. */
+void private_devices_follow(const struct mir *mir)
+{
+	struct cm_errmsg ignored;
+
+	if (!mir->is_store && private_devices_exist(mir->dm_uuid))
+		(void)!private_devices_plan(mir, &ignored);
+}
+
+int private_device_publish(const char *dm_uuid, struct cm_errmsg *err)
+{
+	struct dmdev_info info;
+	uint32_t cookie = 0;
+	int r = dmdev_info(dm_uuid, &info, err);
+
+	if (r || !is_private(&info))
+		return r;
+	private_names_forget(dm_uuid);
+	r = dmdev_rename(&info, info.name, dm_uuid, false, &cookie, err);
+	dmdev_udev_wait(&cookie);
+	return r;
+}
+
 struct publication {
 	char *names;
 	const char *last;	/* the dm uuid whose name shows that all is done */
@@ -70,7 +106,7 @@ int private_devices_publish(const struct mir *mir, struct cm_errmsg *err)
 	struct dmdev_info info;
 	int r = dmdev_info(mir->dm_uuid, &info, err);
 
-	if (r || !strcmp(info.name, info.kernel_name))
+	if (r || !is_private(&info))
 		return r;
 	p.names = names_of(mir, err);
 	if (!p.names)
@@ -78,9 +114,7 @@ int private_devices_publish(const struct mir *mir, struct cm_errmsg *err)
 	private_names_forget(mir->dm_uuid);
 	p.last = mir->dm_uuid;
 	r = dmdev_each("LVM-", device_publish, &p, err) ?: p.result;
-	if (!r)
-		r = dmdev_rename(&info, mir->dm_name, mir->dm_uuid, false, &p.cookie, err);
 	dmdev_udev_wait(&p.cookie);
 	free(p.names);
-	return r;
+	return r ? r : private_device_publish(mir->dm_uuid, err);
 }

@@ -25,13 +25,13 @@ static struct path path_of(const char *dm_uuid, const char *suffix)
 	return path;
 }
 
-static int request_send(const char *verb, const char *own, const char *vg, const char *lv,
-			const char *dm_uuid, struct cm_errmsg *err)
+static int request_send(const char *verb, const char *vg, const char *lv, const char *dm_uuid,
+			struct cm_errmsg *err)
 {
 	char request[CTL_REQ_MAX];
 
-	(void)snprintf(request, sizeof(request), "%s scope=local own=%s vg=%s lv=%s%s%s", verb, own,
-		       vg, lv, *dm_uuid ? " dm_uuid=" : "", dm_uuid);
+	(void)snprintf(request, sizeof(request), "%s scope=local own=%s vg=%s lv=%s%s%s", verb,
+		       TEMPORARY_OWN, vg, lv, *dm_uuid ? " dm_uuid=" : "", dm_uuid);
 	return ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, NULL, NULL, err);
 }
 
@@ -41,7 +41,7 @@ int temporary_activate_leased(const char *vg, const char *lv, const char *dm_uui
 	int r;
 
 	*lease = temporary_lease(dm_uuid);
-	r = request_send("activate", TEMPORARY_OWN, vg, lv, dm_uuid, err);
+	r = request_send("activate", vg, lv, dm_uuid, err);
 	if (r || !temporary_mark_get(dm_uuid)) {	/* other nodes would wait for its end */
 		(void)close(*lease);
 		*lease = -1;
@@ -52,19 +52,17 @@ int temporary_activate_leased(const char *vg, const char *lv, const char *dm_uui
 int temporary_activate_for_healing(const char *vg, const char *lv, const char *dm_uuid,
 				   bool is_sole, struct cm_errmsg *err)
 {
-	return request_send(is_sole ? "activate sole=1" : "activate", TEMPORARY_OWN_HEALING, vg, lv,
-			    dm_uuid, err);
+	return request_send(is_sole ? "activate sole=1" : "activate", vg, lv, dm_uuid, err);
 }
 
 int temporary_activate_for_change(const char *vg, const char *lv, struct cm_errmsg *err)
 {
-	return request_send("activate access=rw activation_mode=degraded", TEMPORARY_OWN, vg, lv,
-			    "", err);
+	return request_send("activate access=rw activation_mode=degraded", vg, lv, "", err);
 }
 
 int temporary_end(const char *vg, const char *lv, struct cm_errmsg *err)
 {
-	return request_send("deactivate", TEMPORARY_OWN, vg, lv, "", err);
+	return request_send("deactivate", vg, lv, "", err);
 }
 
 int temporary_lease(const char *dm_uuid)

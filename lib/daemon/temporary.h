@@ -3,7 +3,7 @@
  * temporary.h - activations on this node that no user has asked for (doc/internals/healing.md).
  *
  * clvmd ends one by itself when the mirror has nothing left to copy and no process has a lease on
- * it. Any other activation makes it permanent.
+ * it. Its devices have private names. A user's activation makes it permanent, and renames them.
  */
 #ifndef CM_DAEMON_TEMPORARY_H
 #define CM_DAEMON_TEMPORARY_H
@@ -14,7 +14,9 @@
 #include "base/err.h"
 
 #define TEMPORARY_OWN "temporary"	/* the own= of clvmd's requests */
-#define TEMPORARY_OWN_HEALING "healing"	/* one that no command uses, so it needs no LVM name */
+/* Under private names too, but only the command that asks for these can end them. */
+#define TEMPORARY_OWN_COMMAND "command"
+#define TEMPORARY_OWN_COMMAND_EXCLUSIVE "command-exclusive"
 #define HEALING_LIST "healing"	/* in CM_RUN_DIR: a line VG/LV for each that may be healed */
 
 /* These ask clvmd, and return as ctl_client_call(). None changes a permanent activation. */

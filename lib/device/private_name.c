@@ -2,6 +2,7 @@
 #include "lib/device/private_name.h"
 
 #include <limits.h>
+#include <linux/dm-ioctl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,7 +61,8 @@ struct kernel_name private_name_apply(const char *dm_name)
 	struct search search = { dm_name, false };
 	struct kernel_name name;
 
-	file_each(PRIVATE_DIR, list_search, &search);
+	if (strlen(PRIVATE_PREFIX) + strlen(dm_name) < DM_NAME_LEN)
+		file_each(PRIVATE_DIR, list_search, &search);
 	(void)snprintf(name.text, sizeof(name.text), "%s%.128s",
 		       search.is_found ? PRIVATE_PREFIX : "", dm_name);
 	return name;

@@ -18,7 +18,7 @@ struct kernel_name {
 	char text[sizeof(PRIVATE_PREFIX) + 128];
 };
 
-/* The name that a new device gets in place of @dm_name. */
+/* The name that a new device gets in place of @dm_name, unless that would be too long. */
 struct kernel_name private_name_apply(const char *dm_name);
 /* LVM's name, within @kernel_name. */
 const char *private_name_strip(const char *kernel_name);

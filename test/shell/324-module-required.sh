@@ -38,8 +38,9 @@ on 1 lvchange -asy vg/linear
 refused 1 pvmove -n linear /dev/ubda /dev/ubdb
 refused 1 lvconvert -y --type mirror -m1 vg/linear
 on 1 lvchange -an vg/linear
-on 1 lvs -a --noheadings -o name,segtype,devices vg | grep -v '^ *\[\?\(old\|new\)' | xargs |
-	has -E '^linear linear /dev/ubda\S*$'
+left=$(on 1 lvs -a --noheadings -o name,segtype vg | grep -E 'third|linear[_ ].*[a-z]' |
+	sort -u | xargs)
+[ "$left" = 'linear linear' ] || die "the refusals have left: $left"
 on 2 dmsetup ls | fails has -E 'new|third|mimage_move'
 on 1 lvchange -aly vg/new
 on 1 'lvcreate -qq -y -asy -L4M -n origin vg && lvcreate -qq -s -m1 -L4M -n snap vg/origin &&

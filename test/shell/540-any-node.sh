@@ -14,7 +14,8 @@ status_of() { on 1 "$* > /dev/null 2>&1; echo \$?"; }
 start_during() {
 	on 2 rm -f /tmp/said
 	bg 1 nightly "$1"
-	wait_for 60 'the temporary activation' on 1 "until [ -e /dev/vg/$2 ]; do sleep 0.05; done
+	wait_for 60 'the temporary activation' on 1 "
+		until [ -e /dev/mapper/clvmd:vg-$2 ]; do sleep 0.05; done
 		pkill -STOP -x lvcreate"
 	bg 2 start "$3 2> /tmp/said"
 	wait_for 60 'the wait' on 2 grep Waiting /tmp/said

@@ -33,8 +33,7 @@ array_fail b
 for lv in data origin taken; do fill $lv; done
 for lv in data origin taken; do mark_wait vg/$lv; done
 expected=$(sum 1 data) merged=$(sum 1 snap)
-on 1 'lvchange -y -an vg && cp /bin/sleep /tmp/pacemakerd'
-bg 1 manager 'echo $$ > /run/manager; exec /tmp/pacemakerd 1000'
+on 1 lvchange -y -an vg
 on 2 vgchange -qq --lock-stop vg
 healing_resume 1	# commands pause it for a minute
 
@@ -88,8 +87,6 @@ agent 2 start
 [ "$(sum 2 data)" = "$expected" ] || die "vg/data has other data"
 [ "$(sum 2 origin)" = "$merged" ] || die "vg/origin has other data"
 for lv in data origin taken; do check_legs vg/$lv 2; done
-on 1 'kill $(cat /run/manager)'
-fails bg_wait manager
 on 2 lvchange -an vg
 arrays_remove
 agents_forget

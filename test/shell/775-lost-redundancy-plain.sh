@@ -8,8 +8,8 @@
 . "$RIG_SRC/test/shell/lib/ctl.sh"
 
 lost_are() {
-	ctl_is "$1" '[$all.alarms[] | select(.kind == "redundancy-lost") | .lv] | sort | join(" ")' \
-		"${*:2}"
+	local lvs='[$all.alarms[] | select(.kind == "redundancy-lost") | .lv]'
+	ctl_is "$1" "$lvs | sort | join(\" \")" "${*:2}"
 }
 lost_wait() { for n in 1 2; do wait_for 30 "alarms for $* on node $n" lost_are $n "$@"; done; }
 create() { on 1 lvcreate -qq -y -an -Zn --nosync -m1 -L4M -n "$@"; }
@@ -29,7 +29,7 @@ on 1 lvm.plain lvconvert -qq -y -m0 vg/meant
 on 1 lvs -o tags vg | fails has wanted
 
 echo '== dmeventd'
-on 1 CMIRROR_EXCLUSIVE=plain lvchange -aey vg/dmeventd
+on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/dmeventd
 wait_for 30 "the alarm of plain LVM" ctl_is 1 '[$all.alarms[].kind] | join(" ")' plain-lvm
 array_fail b
 on 1 dd if=/dev/zero of=/dev/vg/dmeventd bs=4k count=1 oflag=direct status=none

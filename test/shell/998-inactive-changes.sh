@@ -85,7 +85,7 @@ on 1 'lvcreate -qq -an -Zn -L4M -n m vg && lvconvert -qq -y --type mirror -m1 vg
 check_inactive vg/m 1
 on 1 'lvcreate -qq -an -Zn -L4M -n used vg
 	lvconvert -qq -y --type mirror -m1 vg/used &
-	until [ -e /dev/vg/used ]; do sleep 0.05; done
+	until [ -e /dev/mapper/clvmd:vg-used ]; do sleep 0.05; done
 	lvchange -asy vg/used && wait $! && test -b /dev/vg/used'
 lvs_remove
 

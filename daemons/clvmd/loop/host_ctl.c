@@ -84,7 +84,8 @@ static int own_get(const struct ctl_req *req, struct op_ask *ask, struct cm_errm
 		{ "exclusive", CVW_ACTIVATE, 0 }, { "take-over", CVW_ACTIVATE, 0 },
 		{ "keep", CVW_DEACTIVATE, CVW_F_ALL }, { "hand-over", CVW_DEACTIVATE, 0 },
 		{ TEMPORARY_OWN, CVW_ACTIVATE, 0 }, { TEMPORARY_OWN, CVW_DEACTIVATE, 0 },
-		{ TEMPORARY_OWN_HEALING, CVW_ACTIVATE, 0 },
+		{ TEMPORARY_OWN_COMMAND, CVW_ACTIVATE, 0 },
+		{ TEMPORARY_OWN_COMMAND_EXCLUSIVE, CVW_ACTIVATE, 0 },
 	};
 	const char *given = ctl_req_get(req, "own");
 

@@ -4,25 +4,57 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <sched.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "daemons/clvmd/metadata/work_vg.h"
+#include "lib/device/dmdev.h"
 #include "lib/lvm/lvm_version.h"
 
 /* LVM probes through the page cache, which does not see what other nodes have written. */
-static void drop_cached_pages(const struct mir *mir)
+static void drop_cached_pages(const char *path)
 {
-	char path[PATH_MAX];
-	int fd;
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
 
-	(void)snprintf(path, sizeof(path), "/dev/%s/%s", mir->vg_name, mir->lv_name);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return;		/* LVM opens the same path, and reports the error */
 	(void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
 	(void)close(fd);
+}
+
+/* LVM opens /dev/VG/LV, which a private device lacks. Only this process may see that path. */
+static int probe_run(const struct mir *mir, const struct work_command *command,
+		     struct cm_errmsg *err)
+{
+	char dir[PATH_MAX / 2], path[PATH_MAX];
+	bool is_new = false, is_covered = false;
+	struct dmdev_info info;
+	int r = dmdev_info(mir->dm_uuid, &info, err);
+
+	if (r)
+		return r;
+	(void)snprintf(dir, sizeof(dir), "/dev/%s", mir->vg_name);
+	(void)snprintf(path, sizeof(path), "%s/%s", dir, mir->lv_name);
+	if (strcmp(info.name, info.kernel_name) != 0) {
+		is_new = !mkdir(dir, 0755);
+		is_covered = !unshare(CLONE_NEWNS) &&
+			     !mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) &&
+			     !mount("none", dir, "tmpfs", 0, NULL);
+	}
+	if (is_covered)
+		(void)mknod(path, S_IFBLK | 0600, makedev(info.dev.major, info.dev.minor));
+	drop_cached_pages(path);
+	r = work_vg_run(command, err);
+	if (is_covered)
+		(void)umount2(dir, MNT_DETACH);
+	if (is_new)
+		(void)rmdir(dir);
+	return r;
 }
 
 int work_check_file_system(const struct work *w, const struct lvm_size *size,
@@ -44,8 +76,7 @@ int work_check_file_system(const struct work *w, const struct lvm_size *size,
 		cm_err_set(err, "--fs checksize: the installed LVM cannot check file systems");
 		return -EINVAL;
 	}
-	drop_cached_pages(w->mir);
-	r = work_vg_run(&command, &cause);
+	r = probe_run(w->mir, &command, &cause);
 	if (r)
 		cm_err_set(err, "%s/%s was not reduced. %s Shrink the file system first, or skip "
 			   "this check with --fs ignore", w->vg, w->lv, cause.text);

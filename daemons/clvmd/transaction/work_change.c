@@ -29,6 +29,8 @@
 #include "daemons/clvmd/transaction/work_limits.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/data_device.h"
+#include "lib/activate/private_devices.h"
+#include "lib/device/private_name.h"
 #include "lib/locking/lvmlockd.h"
 
 #define LOCK_WAIT_S	3600u	/* a dead node may be fenced by hand */
@@ -101,6 +103,7 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 	if (!w->is_auto)
 		work_disks_note(w);
 	work_limits_report(w, info.dev);
+	private_devices_follow(w->mir);	/* the leader's commit creates devices too */
 	r = change.kind->change->prepare(&change.t, err);
 	/* Takes its time, and the others wait for the last one to be suspended. */
 	return r ? r : work_protect(err);
@@ -183,6 +186,7 @@ static int try_resume(struct work *w, uint64_t synced_until_ms, bool by_lvm, str
 	w->mir->is_synced = cm_clock_ms() < synced_until_ms;
 	if (change.is_read_only)
 		mir_set_read_only(w->mir);
+	private_devices_follow(w->mir);
 	r = change.kind->change->resume(&change.t, err);
 	if (!r)
 		fs_thaw(w->dm_uuid);
@@ -365,6 +369,16 @@ static int change_run(struct work *w)
 	return r;
 }
 
+/* Plain LVM deactivates an LV without a record, and would leave its list of private names. */
+static void change_settle(void)
+{
+	struct record record;
+
+	if (change.t.w && record_read(change.t.w->dm_uuid, &record))
+		private_names_forget(change.t.w->dm_uuid);
+}
+
 const struct work_ops work_change_ops = {
 	.verb = "change", .prepare = change_prepare, .run = change_run,
+	.settle = change_settle,
 };

@@ -148,14 +148,25 @@ static int check_rollback(const struct work *w, struct cm_errmsg *err)
 	return -EBUSY;
 }
 
-static bool is_healing(const struct work *w)
+static bool is_own(const struct work *w, const char *word)
 {
-	return w->own && !strcmp(w->own, TEMPORARY_OWN_HEALING);
+	return w->own && !strcmp(w->own, word);
 }
 
 static bool is_temporary(const struct work *w)
 {
-	return is_healing(w) || (w->own && !strcmp(w->own, TEMPORARY_OWN));
+	return is_own(w, TEMPORARY_OWN);
+}
+
+static bool is_for_command(const struct work *w)
+{
+	return is_own(w, TEMPORARY_OWN_COMMAND) || is_own(w, TEMPORARY_OWN_COMMAND_EXCLUSIVE);
+}
+
+/* No user has asked for it, so no program must take it for its own. */
+static bool is_private(const struct work *w)
+{
+	return is_temporary(w) || is_for_command(w);
 }
 
 /* A merge, a stopped csnapd or many snapshots. A command that changes the LV starts no merge. */
@@ -171,7 +182,8 @@ static int mode_choose(struct work *w, struct cm_errmsg *err)
 {
 	bool was_exclusive = up.was_active && up.before.phase && up.before.is_exclusive;
 
-	up.record.is_exclusive = (w->own && !strcmp(w->own, "exclusive")) ||
+	up.record.is_exclusive = is_own(w, "exclusive") ||
+				 is_own(w, TEMPORARY_OWN_COMMAND_EXCLUSIVE) ||
 				 (was_exclusive && w->is_auto) ||
 				 (is_temporary(w) && temporary_is_exclusive(w, err));
 	up.record.is_all &= !up.record.is_exclusive;
@@ -367,7 +379,7 @@ static int prepare_devices(struct work *w, struct cm_errmsg *err)
 	if (leftover_remove(up.mir->dm_name, up.mir->dm_uuid, LEFTOVER_RETRY_MS, err))
 		work_say("log %s", err->text);	/* what is in the way has its own error */
 	private_names_forget(up.mir->dm_uuid);
-	if (is_healing(w) && resource_agent_may_manage(w->vg))
+	if (is_private(w))
 		r = private_devices_plan(up.mir, err);
 	return r || up.mir->is_plain ? r : mirror_up_prepare(&up.data, w, err);
 }
@@ -393,7 +405,7 @@ static int check_started(struct work *w, struct cm_errmsg *err)
 
 static int find_mirror(struct work *w, struct cm_errmsg *err)
 {
-	int r = work_read_mir_cached(w, err);
+	int r = is_for_command(w) ? work_read_any_cached(w, err) : work_read_mir_cached(w, err);
 
 	up.mir = w->mir;
 	if (r && !w->pvs && w->is_all && !w->is_local_provider && !vg_lockspace_instance(w->vg))
@@ -426,7 +438,9 @@ static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
 {
 	up.old_mark = up.was_active ? temporary_mark_get(w->dm_uuid) : TEMPORARY_NO;
 	if (!is_temporary(w)) {
-		temporary_lease_break(w->dm_uuid);
+		/* A command must not end what a user has activated just before. */
+		if (!is_for_command(w) || (up.was_active && !up.old_mark))
+			temporary_lease_break(w->dm_uuid);
 		return temporary_mark_set(w->dm_uuid, TEMPORARY_NO, err);
 	}
 	up.is_skipped = up.was_active;
@@ -524,7 +538,7 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 {
 	struct cm_errmsg undo_err;
 	/* A forced resume reads no metadata. */
-	bool publishes = up.was_active && up.mir && !is_healing(w);
+	bool publishes = up.was_active && up.mir && !is_private(w);
 	int r = publishes ? private_devices_publish(up.mir, err) : 0;
 
 	if (r && take_down(&undo_err))
@@ -556,6 +570,9 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 		autostart_exclude(w->vg, w->dm_uuid);
 	if (r && take_down(&undo_err))
 		work_say("log undo: %s", undo_err.text);
+	/* A linear LV and its lock are plain LVM's from now on, as those of a former mirror. */
+	if (!r && up.mir->is_plain && !up.layer)
+		record_remove(w->dm_uuid);
 	return r;
 }
 

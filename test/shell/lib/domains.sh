@@ -20,11 +20,11 @@ check_domains() {
 	[[ $found == $2 ]] || check_say "the legs of $1 are in '$found', not '$2'"
 }
 
-# active_on LV: the nodes, such as "1 2".
+# active_on LV: the nodes, such as "1 2", also those where it is active temporarily.
 active_on() {
 	local n
 	for n in $(rig_live); do
-		! on "$n" test -e "/dev/mapper/vg-$1" || echo "$n"
+		! on "$n" test -e "/dev/mapper/vg-$1" -o -e "/dev/mapper/clvmd:vg-$1" || echo "$n"
 	done | xargs
 }
 is_active_on() { [ "$(active_on "$1")" = "$2" ] || check_say "$1 runs on '$(active_on "$1")'"; }

@@ -29,7 +29,9 @@ get_synced() {
 }
 
 # get_table NODE VG/LV
-get_table() { on "$1" dmsetup table "$(get_dm "$2")" 2> /dev/null; }
+get_table() {
+	on "$1" "n=$(get_dm "$2"); dmsetup table \$n || dmsetup table clvmd:\$n" 2> /dev/null
+}
 
 # get_stat NODE KEY: a counter of its cmirrord, summed over all logs.
 get_stat() { on "$1" cmirrorctl stats |

@@ -11,6 +11,7 @@
 #include "lib/activate/data_device.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/dmdev.h"
+#include "lib/device/private_name.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/metadata/move.h"
 #include "lib/metadata/store_layer.h"
@@ -458,7 +459,7 @@ static void dm_log_nothing(int level, const char *file, int line, int dm_errno, 
 }
 
 /* Run a dm task by name; NULL when the device does not exist or device-mapper does not answer. */
-static struct dm_task *dm_ask(int type, const char *dm_name, struct dm_info *info)
+static struct dm_task *kernel_ask(int type, const char *dm_name, struct dm_info *info)
 {
 	struct dm_task *task;
 
@@ -471,6 +472,15 @@ static struct dm_task *dm_ask(int type, const char *dm_name, struct dm_info *inf
 		return task;
 	dm_task_destroy(task);
 	return NULL;
+}
+
+/* The same by LVM's name, which a temporary activation does not use. */
+static struct dm_task *dm_ask(int type, const char *dm_name, struct dm_info *info)
+{
+	struct kernel_name name;
+
+	(void)snprintf(name.text, sizeof(name.text), PRIVATE_PREFIX "%.128s", dm_name);
+	return kernel_ask(type, dm_name, info) ?: kernel_ask(type, name.text, info);
 }
 
 /* The same for the device that has the LV's own table, or that of a snapshot's origin. */

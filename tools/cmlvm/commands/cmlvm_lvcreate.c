@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/activate/resource_agent.h"
+#include "lib/device/private_name.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdbool.h>
@@ -259,6 +260,8 @@ static bool has_activation_lists(void)
 
 static enum clvmd_scope first_scope(const struct create *create)
 {
+	if (opt_activation_is_off(create->activation))
+		return CLVMD_PRIVATE;
 	if (create->mirror.is_blank && create->activation == OPT_ACT_SHARED &&
 	    !create->lv.policy.is_local && !has_activation_lists())
 		return CLVMD_ALL;
@@ -280,10 +283,10 @@ static int activate_and_wipe(const struct create *create)
 
 	if (!needs_device(create))
 		return STOCK_OK;
-	snprintf(path, sizeof(path), "/dev/mapper/%s", lv->dm_name);
 	snprintf(shown, sizeof(shown), "/dev/%s/%s", lv->vg, lv->lv);
 	if (act_shared(lv, scope, create->opts) || is_kept_off(create))
 		return STOCK_FAILED;
+	snprintf(path, sizeof(path), "/dev/mapper/%s", private_name_apply(lv->dm_name).text);
 	if (create->wipes && !create->mirror.is_blank &&
 	    wipe_signatures(path, shown, opts_has(create->opts, "yes")))
 		return STOCK_FAILED;

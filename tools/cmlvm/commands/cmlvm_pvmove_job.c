@@ -259,8 +259,8 @@ int move_job_close(struct move_job *job, const struct opts *opts)
 	int code = STOCK_OK;
 
 	if (is_unused && job->state == MOVE_RUNNING)
-		(void)printf("  %s/%s was activated on this node for the move, and stays active.\n",
-			     job->lv.vg, job->lv.lv);
+		(void)printf("  %s/%s was activated on this node for the move, and stays active, "
+			     "without its usual device name.\n", job->lv.vg, job->lv.lv);
 	else if (is_unused)
 		code = join_leave(&job->lv, opts);
 	mir_free(job->mir);

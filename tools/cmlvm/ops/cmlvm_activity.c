@@ -9,9 +9,11 @@
 #include <libdevmapper.h>
 
 #include "base/capacity.h"
+#include "lib/activate/private_devices.h"
 #include "lib/daemon/autostart.h"
 #include "lib/daemon/cluster_request.h"
 #include "lib/daemon/paths.h"
+#include "lib/device/private_name.h"
 #include "lib/locking/lvmlockd.h"
 
 #define TIMEOUT_S 10
@@ -125,7 +127,7 @@ static bool devices_read(void)
 
 	for (; name && name->dev; name = name->next ? (void *)((char *)name + name->next) : NULL)
 		if (strstr(name->name, "_mimage") || strstr(name->name, "_mlog"))
-			args_add(&cluster.devices, name->name);
+			args_add(&cluster.devices, private_name_strip(name->name));
 	if (task)
 		dm_task_destroy(task);
 	return is_read;
@@ -155,7 +157,8 @@ bool activity_is_on(const struct vg_lv *lv, enum clvmd_scope scope)
 	const struct known_mirror *m;
 	struct cm_errmsg ignored;
 
-	if (!lv->is_active_here || lv->has_snapshots || !*lv->dm_uuid || !cluster_read())
+	if (!lv->is_active_here || lv->has_snapshots || !*lv->dm_uuid ||
+	    private_devices_exist(lv->dm_uuid) || !cluster_read())
 		return false;
 	m = mirror_find(lv->dm_uuid, false);
 	if (!m || !m->is_served || m->is_parked || m->is_all != (scope != CLVMD_LOCAL))

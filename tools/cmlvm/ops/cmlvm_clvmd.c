@@ -12,6 +12,7 @@
 #include "lib/daemon/autostart.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
+#include "lib/daemon/temporary.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/ops/cmlvm_agent.h"
 #include "tools/cmlvm/ops/cmlvm_users.h"
@@ -289,12 +290,14 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 		[CLVMD_EXCLUSIVE] = " scope=local own=exclusive",
 		[CLVMD_EXCLUSIVE_AUTO] = " scope=local own=exclusive auto=1",
 		[CLVMD_EXCLUSIVE_NOSYNC] = " scope=local own=exclusive sync=1",
+		[CLVMD_PRIVATE] = " scope=local own=" TEMPORARY_OWN_COMMAND,
+		[CLVMD_PRIVATE_EXCLUSIVE] = " scope=local own=" TEMPORARY_OWN_COMMAND_EXCLUSIVE,
 	};
 	static const char *const access_arg[] = {
 		[CLVMD_BY_LISTS] = "", [CLVMD_READ_WRITE] = " access=rw",
 		[CLVMD_READ_ONLY] = " access=ro",
 	};
-	const char *dm_uuid = lv->is_mirror ? lv->dm_uuid : "";
+	const char *dm_uuid = lv->is_mirror || scope >= CLVMD_PRIVATE ? lv->dm_uuid : "";
 	char args[224];
 
 	snprintf(args, sizeof(args), "%s%s%s%s%s%s%s", more[scope], access_arg[access],

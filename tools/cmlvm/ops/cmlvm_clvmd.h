@@ -23,6 +23,8 @@ enum clvmd_scope {
 	CLVMD_EXCLUSIVE, /* activation here, with the exclusive LV lock */
 	CLVMD_EXCLUSIVE_AUTO,
 	CLVMD_EXCLUSIVE_NOSYNC, /* a new core log starts in sync */
+	CLVMD_PRIVATE, /* activation here for this command, also of a linear LV (temporary.h) */
+	CLVMD_PRIVATE_EXCLUSIVE,
 };
 
 /* Of an activation, on this node. */

@@ -32,20 +32,16 @@ static void joined_add(const struct vg_lv *lv, int lease, bool is_temporary)
 	joined[joined_count++] = (struct joined){ *lv, lease, is_temporary };
 }
 
-static int permanent_begin(const struct vg_lv *lv, bool is_exclusive, const struct opts *opts,
-			   int *lease)
+static int permanent_begin(const struct vg_lv *lv, bool is_exclusive, int *lease)
 {
-	if (!lv->is_mirror && !lv->is_cow_origin) {
-		*lease = temporary_lease(lv->dm_uuid);
-		return act_stock("lvchange", is_exclusive ? "-Kaey" : "-Kasy", lv, opts);
-	}
 	/* Without the module, only an exclusive origin can have snapshots. */
 	is_exclusive |= lv->is_cow_origin && access(MODULE_DIR, F_OK);
-	if (clvmd_activate(lv, is_exclusive ? CLVMD_EXCLUSIVE : CLVMD_LOCAL, CLVMD_READ_WRITE,
-			   "degraded"))
-		return STOCK_FAILED;
-	*lease = temporary_lease(lv->dm_uuid);	/* clvmd takes us for a user, who breaks it */
-	return STOCK_OK;
+	*lease = temporary_lease(lv->dm_uuid);
+	if (!clvmd_activate(lv, is_exclusive ? CLVMD_PRIVATE_EXCLUSIVE : CLVMD_PRIVATE,
+			    CLVMD_READ_WRITE, "degraded"))
+		return STOCK_OK;
+	(void)close(*lease);
+	return STOCK_FAILED;
 }
 
 int join_permanently(const struct vg_lv *lv, const struct opts *opts, int *lease)
@@ -54,23 +50,23 @@ int join_permanently(const struct vg_lv *lv, const struct opts *opts, int *lease
 
 	if (lv->is_store && origin_read(lv, opts, &origin))
 		return STOCK_FAILED;
-	return permanent_begin(&origin.lv, false, opts, lease);
+	return permanent_begin(&origin.lv, false, lease);
 }
 
-static int until_end(const struct vg_lv *lv, bool is_exclusive, const struct opts *opts)
+static int until_end(const struct vg_lv *lv, bool is_exclusive)
 {
 	int lease = -1;
 
 	interrupts_defer();
-	if (permanent_begin(lv, is_exclusive, opts, &lease) != STOCK_OK)
+	if (permanent_begin(lv, is_exclusive, &lease) != STOCK_OK)
 		return STOCK_FAILED;
 	joined_add(lv, lease, false);
 	return STOCK_OK;
 }
 
-int join_exclusively(const struct vg_lv *lv, const struct opts *opts)
+int join_exclusively(const struct vg_lv *lv)
 {
-	return vg_lv_mode_here(lv) == VG_LV_INACTIVE ? until_end(lv, true, opts) : STOCK_OK;
+	return vg_lv_mode_here(lv) == VG_LV_INACTIVE ? until_end(lv, true) : STOCK_OK;
 }
 
 int join_leave(const struct vg_lv *lv, const struct opts *opts)
@@ -116,7 +112,7 @@ int join_also(const struct vg_lv *lv, const struct opts *opts)
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;
 	}
-	return until_end(&origin.lv, false, opts);
+	return until_end(&origin.lv, false);
 }
 
 int join_begin(const struct vg_lv *lv, const struct opts *opts)

@@ -15,7 +15,7 @@ int join_begin(const struct vg_lv *lv, const struct opts *opts);
 /* The same, but the LVs that were joined before stay so. For at most LV_SET_MAX. */
 int join_also(const struct vg_lv *lv, const struct opts *opts);
 /* Likewise for an LV that cannot be shared. It stays active if the command is killed. */
-int join_exclusively(const struct vg_lv *lv, const struct opts *opts);
+int join_exclusively(const struct vg_lv *lv);
 
 /*
  * The same without a message, for an inactive mirror with a log on disk. False if the options or

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lib/activate/former_mirror.h"
+#include "lib/activate/private_devices.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
@@ -67,11 +68,14 @@ static void plain_activations_prepare(const struct vg_lvs *lvs, const struct opt
 
 	for (size_t i = 0; mode && strchr(mode, 'y') && i < lvs->count; i++) {
 		const struct vg_lv *lv = &lvs->lv[i];
+		struct cm_errmsg err;
 
 		if (lv->lock != VG_LOCK_DLM || vg_lv_is_ours(lv))
 			continue;
 		/* clvmd does not see plain LVM activate an LV that another command has joined. */
 		temporary_lease_break(lv->dm_uuid);
+		if (private_device_publish(lv->dm_uuid, &err))
+			fprintf(stderr, "  WARNING: %s/%s: %s.\n", lv->vg, lv->lv, err.text);
 		if (lv->has_stale_skip)
 			stale_skip_clear(lv);
 	}

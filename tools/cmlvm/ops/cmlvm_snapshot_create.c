@@ -357,12 +357,12 @@ static int create(struct creation *c, bool is_active, bool *may_collide)
 	if (code != STOCK_OK || opts_has(c->opts, "test"))
 		return code;
 	if (snapshot_take_over(&c->origin.lv, c->opts) ||
-	    (!is_active && needs_exclusive(c) && join_exclusively(&c->origin.lv, c->opts)))
+	    (!is_active && needs_exclusive(c) && join_exclusively(&c->origin.lv)))
 		return STOCK_FAILED;
 	r = commit(c);
 	/* This node cannot run the snapshot in shared mode. */
 	if (!is_active && c->origin.lv.is_mirror && (r == -ENOTSUP || r == -E2BIG) &&
-	    !join_end(c->opts, STOCK_OK) && !join_exclusively(&c->origin.lv, c->opts))
+	    !join_end(c->opts, STOCK_OK) && !join_exclusively(&c->origin.lv))
 		r = commit(c);
 	*may_collide = r == -EEXIST;
 	return r ? STOCK_FAILED : STOCK_OK;

@@ -117,7 +117,7 @@ static int origins_claim(struct rollback *r)
 		const struct vg_lv *lv = &m->origin.lv;
 
 		if (!is_shared(lv) &&
-		    (join_exclusively(lv, r->opts) || snapshot_take_over(lv, r->opts)))
+		    (join_exclusively(lv) || snapshot_take_over(lv, r->opts)))
 			return STOCK_FAILED;
 	}
 	for_each_member(m, r) {

@@ -177,7 +177,7 @@ static int origins_join(const struct set_creation *set)
 		bool can_be_shared = creation_can_be_shared(&set->member[lv - set->origin]);
 
 		if (can_be_shared || change_is_live(lv) ? !join_also(lv, set->opts) :
-							  !join_exclusively(lv, set->opts))
+							  !join_exclusively(lv))
 			continue;
 		(void)fprintf(stderr, "  Cannot activate %s/%s for the snapshot set. Its exclusive "
 			      "LVs must all be on one node.\n", lv->vg, lv->lv);
