@@ -495,7 +495,8 @@ static void batch(struct sim_mirror *m)
 	if (km->is_batching || !is_live(km) || km->log_failed || !km->marks ||
 	    m->nd->s->now_us < km->batch_due_us || km->ask & CMIRROR_ASK_TICK_NOW)
 		return;
-	if (km->is_flushed && module_awaits_tick(km) && !keeps_marks(km)) {
+	if (module_awaits_tick(km) && !keeps_marks(km) &&
+	    (km->is_flushed || (idle(km) && sim_mutant(m->nd->s, MUT_TICK_BEFORE_FLUSH, 1)))) {
 		ask(m, CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW);
 	} else if (km->is_flushed) {
 		batch_end(m);
