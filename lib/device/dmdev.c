@@ -751,14 +751,25 @@ int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err)
 	return simple(DM_DEVICE_CLEAR, "clear the inactive table of", dm_uuid, err);
 }
 
-int dmdev_suspend(const char *dm_uuid, struct cm_errmsg *err)
+static int suspend(const char *dm_uuid, bool flushes, struct cm_errmsg *err)
 {
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_SUSPEND, dm_uuid);
-	bool is_done = dmt && dm_task_no_flush(dmt) && dm_task_skip_lockfs(dmt) && dm_task_run(dmt);
+	bool is_done = dmt && (flushes || dm_task_no_flush(dmt)) &&
+		       dm_task_skip_lockfs(dmt) && dm_task_run(dmt);
 
 	if (dmt)
 		dm_task_destroy(dmt);
 	return is_done ? 0 : failed(err, "suspend", dm_uuid);
+}
+
+int dmdev_suspend(const char *dm_uuid, struct cm_errmsg *err)
+{
+	return suspend(dm_uuid, false, err);
+}
+
+int dmdev_drain(const char *dm_uuid, struct cm_errmsg *err)
+{
+	return suspend(dm_uuid, true, err);
 }
 
 void dmdev_cookie_create(uint32_t *cookie)

@@ -194,6 +194,8 @@ int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
  * noflush, never lockfs (hazards L19, D4). Only in the caller's protected process (L20). 0 or -EIO.
  */
 int dmdev_suspend(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
+/* A suspend that requeues nothing. A mirror fails the writes that wait for a new table. */
+int dmdev_drain(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* A cookie made beforehand, for dmdev_resume(): 0 when udev does not run. */
 void dmdev_cookie_create(uint32_t *cookie);

@@ -200,7 +200,10 @@ static int snapshot_update(const struct stack *stack, const struct mir_snapshot 
 		return r;
 	(void)snprintf(line, sizeof(line), "%s %s P %u %s", store.origin_dev, store.store_dev,
 		       store.chunk_sect, store.id);
-	return device_start(stack, snapshot, &target, err);
+	r = device_start(stack, snapshot, &target, err);
+	/* A server that was running does not know the mark (snapshot_trim.h). */
+	return r || !snapshot->is_marked_invalid ? r :
+	       dmdev_message(snapshot->dm_uuid, "abort", err);
 }
 
 /* A csnapd that is away reads the size when it returns. */

@@ -11,7 +11,7 @@
  *	merge NAME		starts the merge, or delays it if a device is open
  *	rollback NAME		starts it, or fails
  *	merged			removes the snapshot whose merge is complete
- *	trim NAME		one step of snapshot_trim.h, before the removal
+ *	trim DM_UUID		one step of snapshot_trim.h, before the removal
  *	prune			drops the snapshots that plain LVM has taken out of the metadata
  *
  * A set (set=) has either create or rollback for each of its LVs.

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fs.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -11,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/process.h"
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_kind.h"
 #include "daemons/clvmd/kinds/snapshot_stack.h"
@@ -19,7 +21,9 @@
 #include "lib/store/bdev.h"
 
 #define PAUSE_MS	1000U
-#define PIECE_SECT	524288U		/* of one discard, which cannot be interrupted */
+#define STUCK_MS	20000
+#define PIECE_MIN_SECT	32768U		/* of one discard, which cannot be interrupted */
+#define PIECE_MAX_SECT	2097152U
 #define CHANGE_S	600
 
 static struct trim_list held;
@@ -51,7 +55,7 @@ int snapshot_trim_prepare(struct work *w, const char *name, struct cm_errmsg *er
 	if (r || !held.count || held.snapshot->is_marked_invalid)
 		return r;
 	(void)snprintf(words, sizeof(words), "lvchange\t--addtag=" MIR_TAG_INVALID "\t--addtag="
-		       TRIM_TAG_REMOVING "\t%s/%s", w->vg, name);
+		       TRIM_TAG_REMOVING "\t%s/%s", w->vg, held.snapshot->store.lv_name);
 	w->words = words;
 	return 0;
 }
@@ -59,24 +63,64 @@ int snapshot_trim_prepare(struct work *w, const char *name, struct cm_errmsg *er
 /* Sets *@done_sect to where the next step continues. */
 static int ranges_discard(int fd, uint64_t *done_sect)
 {
-	uint64_t end_ms = cm_clock_ms() + PAUSE_MS;
+	uint64_t end_ms = cm_clock_ms() + PAUSE_MS, piece_sect = PIECE_MIN_SECT;
 
 	for (size_t i = 0; i < held.count; i++) {
 		uint64_t end_sect = held.range[i].end_sect;
 
 		for (uint64_t at = held.range[i].start_sect; at < end_sect; at = *done_sect) {
-			uint64_t bytes[2] = { at * 512 };
+			uint64_t bytes[2] = { at * 512 }, begun_ms = cm_clock_ms();
 
-			*done_sect = MIN(end_sect, roundup(at + 1, PIECE_SECT));
+			*done_sect = MIN(end_sect, roundup(at + 1, piece_sect));
 			bytes[1] = (*done_sect - at) * 512;
 			if (ioctl(fd, BLKDISCARD, bytes))
 				return -errno;
 			if (cm_clock_ms() >= end_ms)
 				return 0;
+			if (*done_sect < end_sect && cm_clock_ms() < begun_ms + PAUSE_MS / 8)
+				piece_sect = MIN(2 * piece_sect, PIECE_MAX_SECT);
 		}
 	}
 	*done_sect = INT64_MAX;
 	return 0;
+}
+
+/*
+ * After a failure of its log, a mirror holds a discard for a new table, which needs this change's
+ * locks. The discard must not land after the resume either, so it is made to fail.
+ */
+static void discard_cancel(const struct work *w)
+{
+	const struct data_device data = data_device_of(w->dm_uuid);
+	struct cm_errmsg err;
+	uint32_t cookie = 0;
+
+	work_say("log %s/%s: a discard hangs", w->vg, w->lv);
+	if (dmdev_drain(data.uuid, &err) || dmdev_resume(data.uuid, &cookie, &err))
+		work_say("log %s", err.text);
+	dmdev_udev_wait(&cookie);
+}
+
+/* In a child, which shares the VG lock. Returns only when no discard is in flight. */
+static int discards_run(const struct work *w, int fd, uint64_t *done_sect)
+{
+	struct { int64_t code; uint64_t done_sect; } result = { -ECHILD, 0 };
+	int ends[2];
+
+	if (pipe2(ends, O_CLOEXEC))
+		return -errno;
+	if (!process_fork((struct process){ .blocks_signals = true })) {
+		result.code = ranges_discard(fd, &result.done_sect);
+		_exit(write(ends[1], &result, sizeof(result)) < 0);
+	}
+	(void)close(ends[1]);
+	if (!poll(&(struct pollfd){ .fd = ends[0], .events = POLLIN }, 1, STUCK_MS) &&
+	    !w->mir->is_plain)
+		discard_cancel(w);
+	(void)!TEMP_FAILURE_RETRY(read(ends[0], &result, sizeof(result)));
+	(void)close(ends[0]);
+	*done_sect = result.done_sect;
+	return (int)result.code;
 }
 
 int snapshot_trim_commit(const struct work *w, struct cm_errmsg *err)
@@ -89,7 +133,7 @@ int snapshot_trim_commit(const struct work *w, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	r = ranges_discard(fd, &done_sect);
+	r = discards_run(w, fd, &done_sect);
 	(void)close(fd);
 	if (r)
 		cm_err_set(err, "a discard has failed: %s", cm_strerror(r));
@@ -98,13 +142,14 @@ int snapshot_trim_commit(const struct work *w, struct cm_errmsg *err)
 
 /* ---- the request ---- */
 
-static int change_ask(const struct work *w, const char *name, struct cm_errmsg *err)
+/* By its UUID, because a late step must not hit a new snapshot of the same name. */
+static int change_ask(const struct work *w, struct cm_errmsg *err)
 {
 	char action[CVW_ACTION_BYTES], request[CTL_REQ_MAX];
 	const struct lv_change change = { .vg = w->vg, .lv = w->lv, .kind = SNAPSHOT_KIND_NAME,
 					  .action = action };
 
-	(void)snprintf(action, sizeof(action), "trim %s", name);
+	(void)snprintf(action, sizeof(action), "trim %.68s", w->action);
 	cm_err_set(err, "the names are too long");
 	return lv_change_encode(&change, request) ?:
 	       ctl_client_call(CLVMD_SOCKET, request, CHANGE_S, NULL, NULL, err);
@@ -125,7 +170,7 @@ static int step(struct work *w, struct cm_errmsg *err)
 		trim_list_free(&list);
 		return r;
 	}
-	r = change_ask(w, list.snapshot->store.lv_name, err);
+	r = change_ask(w, err);
 	if (!r && trims_are_held(w->dm_uuid, w->action))
 		(void)snprintf(w->note, sizeof(w->note), "more");
 	return r;

@@ -15,7 +15,7 @@
 #define TRIM_TAG_REMOVING	"cmirror_removing"
 #define TRIM_IDLE_S		60
 
-/* Takes one step for the snapshot @name. Answers "more" until this node holds nothing back. */
+/* Takes one step for a snapshot. Answers "more" until this node holds nothing back. */
 extern const struct work_ops work_origin_trim_ops;
 
 /* The leader's part, before the suspend. For the first step, it sets w->words to mark @name. */

@@ -2,6 +2,7 @@
 #include "tools/cmlvm/ops/cmlvm_snapshot_trim.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,9 +10,11 @@
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 
 #define TIMEOUT_S 60
+#define REST_MS 1000	/* for writers, after each pause */
 
 struct replies {
-	bool has_more, has_failed, is_failure;
+	int more_count;		/* nodes that have paused the origin, and will again */
+	bool has_failed, is_failure;
 	struct cm_errmsg *err;
 };
 
@@ -28,7 +31,7 @@ static void reply_line(void *ctx, const char *key, const char *value)
 		replies->has_failed = true;
 		cm_err_set(replies->err, "%s", value);
 	} else if (!strcmp(key, "text")) {
-		replies->has_more |= !strcmp(value, "more");
+		replies->more_count += !strcmp(value, "more");
 	}
 }
 
@@ -36,17 +39,20 @@ bool snapshot_trims_save(const struct vg_lv *snapshot, const struct opts *opts,
 			 struct cm_errmsg *err)
 {
 	const struct vg_model *model = metadata_model_quietly(snapshot->vg, opts);
-	struct replies replies = { .has_more = true, .err = err };
+	struct replies replies = { .err = err };
 	struct mir *origin = NULL;
 	int r;
 
 	if (!model || opts_has(opts, "test"))
 		return true;
 	r = mir_any_from_tree(model->tree, snapshot->vg, snapshot->origin, &origin, err);
-	while (!r && replies.has_more) {
-		replies.has_more = false;
+	while (!r) {
+		replies.more_count = 0;
 		r = cluster_request(TIMEOUT_S, reply_line, &replies, err, "origin-trim %s %s",
 				    origin->dm_uuid, snapshot->dm_uuid);
+		if (!replies.more_count || replies.has_failed)
+			break;
+		(void)poll(NULL, 0, replies.more_count * REST_MS);
 	}
 	mir_free(origin);
 	return !r && !replies.has_failed;
