@@ -53,6 +53,8 @@ on 1 mkfs.gfs2 -q -O -K -p lock_dlm -t rig:data -j 4 -J 8 -r 32 /dev/vg/data
 on 1 lvcreate -qq -s -m1 -L 32M -n snap vg/data
 sum=$(snapshot_sum 1)
 mount_all
+on 1 dlm_tool dump_config | has '^enable_quorum_lockspace=0'
+{ on 1 cmirrorctl doctor || :; } | has -E '^ok +dlm '
 
 echo "== one by one"
 files_write all

@@ -52,7 +52,8 @@ const char *const doctor_well[SOURCE_COUNT] = {
 		"Expected votes:   3\nHighest expected: 3\nTotal votes:      3\n"
 		"Quorum:           2  \nFlags:            Quorate \n",
 	[SOURCE_DLM_CONFIG] = "post_join_delay=15 (dlm.conf)\nenable_fencing=1\n"
-		"enable_startup_fencing=1\nenable_quorum_fencing=1\nenable_quorum_lockspace=1\n",
+		"enable_startup_fencing=1\nenable_quorum_fencing=1\n"
+		"enable_quorum_lockspace=0 (set_config)\n",
 	[SOURCE_DLM_STATUS] = "cluster nodeid 1 quorate 1 ring seq 9 9\n"
 		"daemon now 24 fence_pid 0 \n"
 		"node 1 M add 5 rem 0 fail 0 fence 0 at 0 0\n",

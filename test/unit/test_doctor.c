@@ -190,8 +190,14 @@ static void test_dlm(void)
 	EDIT(DLM_STATUS, "node 1", "fence 3 nodedown pid 7 actor 1 fail 9 fence 0 now 11\nnode 1");
 	finds("!fencing !dlm", "dlm_tool fence_ack 3\n");
 	EDIT(DLM_CONFIG, "quorum_fencing=1", "quorum_fencing=0");
-	EDIT(DLM_CONFIG, "quorum_lockspace=1", "quorum_lockspace=0 (dlm.conf)");
 	finds("?dlm ?dlm", "enable_quorum_lockspace is 0");
+	EDIT(DLM_CONFIG, "lockspace=0 (set_config)", "lockspace=1 (dlm.conf)");
+	EDIT(LOCKSPACES, "is_running=1", "is_running=0");
+	quorum_goes();
+	finds("!quorum !dlm", "they wait for quorum");
+	EDIT(LOCKSPACES, "is_running=1", "is_running=0");
+	quorum_goes();
+	finds("!quorum ?dlm", "while nodes join or leave");
 	for (unsigned int i = 0; i < 40; i++)
 		EDIT(LOCKSPACES, "", "lockspace=lvm_many\nis_running=1\n\n");
 	finds("", "lvm_many, lvm_many, ...\n");
@@ -201,7 +207,11 @@ static void test_fencing(void)
 {
 	finds("", "on, by fence_ipmilan (not tried)");
 	EDIT(DLM_CONFIG, "enable_fencing=1", "enable_fencing=0 (dlm.conf)");
+	EDIT(DLM_CONFIG, "lockspace=0 (set_config)", "lockspace=1");
 	finds("!fencing", "enable_fencing is 0: no mirror is activated");
+	EDIT(DLM_CONFIG, "enable_fencing=1", "enable_fencing=0 (dlm.conf)");
+	EDIT(DLM_CONFIG, "(set_config)", "(dlm.conf)");
+	finds("!fencing ?dlm", "enable_quorum_lockspace is 0");
 	EDIT(DLM_CONFIG, "startup_fencing=1", "startup_fencing=0");
 	EDIT(MACHINE, "kernel=", "pacemaker_has_fenced=1\nkernel=");
 	finds("", "on, by fence_ipmilan");
@@ -757,6 +767,7 @@ static void test_acceptance(void)
 	finds("!run", "/run is full");
 	EDIT(DLM_CONFIG, "enable_fencing=1", "enable_fencing=0");
 	ANSWERS(HEALTH, 0, "accepted=fencing-off:enable_fencing\n");
+	EDIT(DLM_CONFIG, "lockspace=0 (set_config)", "lockspace=1");
 	finds("!fencing", "no mirror is activated");
 }
 

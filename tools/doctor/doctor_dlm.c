@@ -33,15 +33,24 @@ void judge_dlm_ports(struct judge *j)
 	}
 }
 
+static void quorum_option_judge(struct judge *j, const char *option)
+{
+	if (is_off(j, option))
+		judge_raise_for(j, FINDING_QUORUM_IGNORED, option,
+				"%s is 0: a node without quorum acts as if it had quorum\n"
+				"remove it from " DLM_CONF_FILE "; dlm_tool reload_config", option);
+}
+
 void check_dlm(struct judge *j)
 {
 	static const struct daemon dlm = {
 		"dlm_controld", "dlm", SOURCE_DLM_CONFIG,
 		"it waits for corosync, if that does not answer; else reboot this node", true,
 	};
-	static const char *const needed[] = { "enable_quorum_lockspace", "enable_quorum_fencing" };
 	struct names all = { .count = 0 }, waiting = { .count = 0 };
 	bool has_no_quorum = fact_is(j->facts, SOURCE_QUORUM, "Quorate", "No");
+	bool awaits_fencing = *fact_get(j->facts, SOURCE_DLM_STATUS, "fence");
+	bool awaits_quorum = has_no_quorum && !is_off(j, "enable_quorum_lockspace");
 
 	if (judge_uses_heartbeat(j)) {
 		check_heartbeat_dlm(j);
@@ -55,7 +64,7 @@ void check_dlm(struct judge *j)
 		if (!object_number(lockspace, "is_running"))
 			names_add(&waiting, object_get(lockspace, "lockspace"));
 	}
-	if (waiting.count && (has_no_quorum || *fact_get(j->facts, SOURCE_DLM_STATUS, "fence")))
+	if (waiting.count && (awaits_quorum || awaits_fencing))
 		judge_raise(j, FINDING_LOCKS_STOPPED,
 			    "no lock is granted in %s\nthey wait for %s: see there", waiting.text,
 			    has_no_quorum ? "quorum" : "fencing");
@@ -63,12 +72,10 @@ void check_dlm(struct judge *j)
 		judge_raise(j, FINDING_LOCKS_BLOCKED,
 			    "no lock is granted in %s while nodes join or leave\nif that lasts, "
 			    "dlm_tool ls says what they wait for", waiting.text);
-	for (size_t i = 0; i < CM_ARRAY_COUNT(needed); i++)
-		if (is_off(j, needed[i]))
-			judge_raise_for(j, FINDING_QUORUM_IGNORED, needed[i],
-					"%s is 0: a node without quorum acts as if it had quorum\n"
-					"remove it from " DLM_CONF_FILE "; dlm_tool reload_config",
-					needed[i]);
+	/* The daemons turn this off themselves where fencing keeps a minority from its locks. */
+	if (is_off(j, "enable_fencing") || is_off(j, "enable_quorum_fencing"))
+		quorum_option_judge(j, "enable_quorum_lockspace");
+	quorum_option_judge(j, "enable_quorum_fencing");
 	if (judge_wants(j, SOURCE_LOCKSPACES, "the lockspaces"))
 		judge_ok(j, "lockspaces: %s", all.count ? all.text : "none");
 }
