@@ -70,6 +70,7 @@ bool clu_dlmcontrol_may_waive(const char *text)
 	bool is_on = false;
 
 	return !clu_dlmcontrol_parse(text, &is_on) && is_on &&
+	       value_of(text, "enable_quorum_fencing") == '1' &&
 	       strstr(text, "\nenable_quorum_lockspace=1\n");
 }
 

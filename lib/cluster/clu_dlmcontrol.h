@@ -30,7 +30,8 @@ int clu_dlmcontrol_parse(const char *text, bool *is_on) CM_MUST_CHECK;
 /*
  * Lets the lockspaces of this node change without quorum, so that the last nodes of a shutdown can
  * unmount and leave. They still stop until a failed node is fenced, and fencing still needs quorum.
- * Does nothing without fencing, or if the administrator has set enable_quorum_lockspace.
+ * Does nothing without fencing, if fencing needs no quorum, or if the administrator has set
+ * enable_quorum_lockspace.
  */
 void clu_dlmcontrol_waive_quorum(char *buf);
 /* Is it to be done, by the text of an answer? */

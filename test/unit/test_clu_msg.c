@@ -146,7 +146,7 @@ static void test_dlmcontrol(void)
 	IS_INT(parse(""), CM_E_CLU_LOST, "nothing");
 }
 
-#define FENCES "enable_fencing=1\nenable_startup_fencing=1\n"
+#define FENCES "enable_fencing=1\nenable_startup_fencing=1\nenable_quorum_fencing=1\n"
 
 static void test_waiver(void)
 {
@@ -154,7 +154,11 @@ static void test_waiver(void)
 	OK(!clu_dlmcontrol_may_waive(FENCES "enable_quorum_lockspace=1 (dlm.conf)\n"),
 	   "the administrator's setting stays");
 	OK(!clu_dlmcontrol_may_waive("enable_fencing=0\nenable_startup_fencing=1\n"
-				     "enable_quorum_lockspace=1\n"), "so does all without fencing");
+				     "enable_quorum_fencing=1\nenable_quorum_lockspace=1\n"),
+	   "so does all without fencing");
+	OK(!clu_dlmcontrol_may_waive("enable_fencing=1\nenable_startup_fencing=1\n"
+				     "enable_quorum_fencing=0\nenable_quorum_lockspace=1\n"),
+	   "or if a minority may fence");
 }
 
 int main(void)
