@@ -263,7 +263,8 @@ int cmd_resize(struct opts *opts)
 	    strcmp(opts->argv[0], "lvreduce") != 0 && exclusive_can_take_origin(&lv, opts))
 		exclusive_take_origin(&lv, opts);
 	code = dispatch(opts->argv, opts, &lv);
-	if (code == STOCK_FAILED && lv.lock == VG_LOCK_DLM && !interrupts_seen() &&
+	if (code == STOCK_FAILED && !interrupts_seen() &&
+	    policy_has_mirrored_snapshots(&lv, opts) &&
 	    resize_trial(opts->argv[0], opts, &(struct lvm_size){ 0 }) == RESIZE_FAILS &&
 	    allocator_lacks_room())
 		policy_explain_snapshots(&lv, opts);

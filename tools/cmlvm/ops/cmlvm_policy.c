@@ -127,13 +127,19 @@ int policy_check_size(const struct vg_lv *lv, uint64_t bytes, uint64_t extent_by
 	return STOCK_FAILED;
 }
 
+bool policy_has_mirrored_snapshots(const struct vg_lv *vg, const struct opts *opts)
+{
+	const struct vg_model *model = vg->lock == VG_LOCK_DLM ?
+				       metadata_model_quietly(vg->vg, opts) : NULL;
+
+	return model && vg_policy_snapshot_mirrors(vg->policy) && strlen(model->pvs->layered) > 1;
+}
+
 void policy_explain_snapshots(const struct vg_lv *vg, const struct opts *opts)
 {
-	const struct vg_model *model = metadata_model_quietly(vg->vg, opts);
 	static bool is_explained;
 
-	if (is_explained || !model || !vg_policy_snapshot_mirrors(vg->policy) ||
-	    strlen(model->pvs->layered) <= 1)
+	if (is_explained || !policy_has_mirrored_snapshots(vg, opts))
 		return;
 	(void)fprintf(stderr, "  " POLICY_SNAPSHOT_ADVICE "\n", vg->vg);
 	is_explained = true;

@@ -30,7 +30,9 @@ int policy_check_size(const struct vg_lv *lv, uint64_t bytes, uint64_t extent_by
 /* After a failure to create the mirror: prints the space that is left, if that is too little. */
 void policy_explain_space(const struct vg_lv *vg, const struct opts *opts);
 
-/* After a lack of space: names the setting once, if the policy has mirrored some snapshots. */
+/* Does the VG of this LV have mirrored snapshots, and go on mirroring new ones? */
+bool policy_has_mirrored_snapshots(const struct vg_lv *vg, const struct opts *opts);
+/* After a lack of space in such a VG: names the setting, once. */
 void policy_explain_snapshots(const struct vg_lv *vg, const struct opts *opts);
 
 #endif
