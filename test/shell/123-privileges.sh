@@ -11,8 +11,8 @@ daemon_start
 mirror_make cmtm "$(table_ours cmt-123 $log 1024 $leg0 $leg1)"
 wait_synced cmtm
 
-# SYS_ADMIN NET_ADMIN MKNOD IPC_LOCK SYS_RESOURCE SYS_BOOT
-kept=$(printf %016x $((1 << 21 | 1 << 12 | 1 << 27 | 1 << 14 | 1 << 24 | 1 << 22)))
+# SYS_ADMIN NET_ADMIN MKNOD IPC_LOCK SYS_RESOURCE SYS_BOOT DAC_OVERRIDE
+kept=$(printf %016x $((1 << 21 | 1 << 12 | 1 << 27 | 1 << 14 | 1 << 24 | 1 << 22 | 1 << 1)))
 count=0
 for p in $(pgrep -x 'cmirrord|cm-holder|cm-offside'); do
 	for set in CapPrm CapEff CapBnd; do
