@@ -2,7 +2,7 @@
 /*
  * cml_export.c - leaving: the POSTSUSPEND of the last instance of this node, and of the cluster.
  *
- *	FLUSH	the legs, and a TICK (legs_tick.c), at most leg_flush_ms (hazard D6)
+ *	FLUSH	the legs, and a TICK (legs_tick.c), at most leg_flush_ms each (hazard D6)
  *	OOS	marks that may not be dropped go out of sync, durably (L27)
  *	SLOT	the cleared slot is on disk
  *	DRAIN	the coordinator's writes have ended, its oos lock can go (L7)
@@ -75,9 +75,14 @@ void cml_leave_start(struct cml *log)
 	log->leave.flush_id = cml_flush_legs(log);
 }
 
-static bool is_late(const struct cml *log, uint32_t ms)
+static bool is_late(const struct cml *log, uint64_t ms)
 {
 	return log->cmn->now_ms >= log->leave.since_ms + ms;
+}
+
+static bool is_flush_late(const struct cml *log)
+{
+	return is_late(log, log->leave.flush_took_ms + log->cmn->cfg.leg_flush_ms);
 }
 
 /* ---- OOS: what the legs' flush did not make safe to forget ---- */
@@ -112,8 +117,7 @@ static void left_marked_send(struct cml *log)
 
 static void flush_pump(struct cml *log)
 {
-	if ((log->leave.flush_id || legs_tick_holds_leave(log)) &&
-	    !is_late(log, log->cmn->cfg.leg_flush_ms))
+	if ((log->leave.flush_id || legs_tick_holds_leave(log)) && !is_flush_late(log))
 		return;
 	log->leave.flush_id = 0;
 	if (!cml_is_whole(log)) { /* a RESUME that was refused: nothing can be cleaned up */
@@ -209,7 +213,7 @@ static bool is_worth_waiting(const struct cml *log)
 		return true;
 	if (log->cfg.is_core || !cml_is_whole(log) || !cmn_can_serve(log->cmn) || log->log_failed)
 		return false;
-	if (legs_tick_holds_leave(log) && !is_late(log, log->cmn->cfg.leg_flush_ms))
+	if (legs_tick_holds_leave(log) && !is_flush_late(log))
 		return true;
 	if (is_alone(log) && cml_has_legs(log) && !log->legs.run.is_committed &&
 	    !cml_unproven_count(log))

@@ -366,6 +366,7 @@ struct cml_leave {
 	enum cml_leave_step step;
 	uint64_t since_ms;
 	uint64_t flush_id;
+	uint64_t flush_took_ms;	/* the TICK that follows has a limit of its own */
 	bool is_flushed;
 	bool needs_seal;
 	bool has_nosync;  /* a table that stops may have failed writes: its marks go out of sync */

@@ -418,6 +418,7 @@ void cml_legs_flushed(struct cml *log, uint64_t id, int result)
 	if (log->leave.step == CML_LEAVE_FLUSH && id == log->leave.flush_id) {
 		log->leave.is_flushed = !result;
 		log->leave.flush_id = 0;
+		log->leave.flush_took_ms = log->cmn->now_ms - log->leave.since_ms;
 		legs_tick_ask(log);	/* another node may have got the error */
 		return;
 	}

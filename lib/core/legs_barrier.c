@@ -8,10 +8,30 @@
  */
 #include "lib/core/cml_int.h"
 
-/* While a leg is away, dirty bits are kept anyway, and the old I/O may hang on that leg. */
+static bool has_all_legs(const struct cml *log)
+{
+	return legs_states(log)->live == leg_set_all(&log->legs.set);
+}
+
+/* A failed log copy or untracked leg keeps no dirty bits, and the other legs can still differ. */
+static bool clears_bits_degraded(const struct cml *log)
+{
+	return !has_all_legs(log) && !legs_track_missed(log) &&
+	       legs_are_several(legs_states(log)->live & log->legs.set.images);
+}
+
+/* The commit of a failure awaits no I/O, which may hang on that leg. */
 static bool is_needed(const struct cml *log)
 {
-	return !log->legs.run.is_committed && legs_states(log)->live == leg_set_all(&log->legs.set);
+	const struct legs_run *run = &log->legs.run;
+
+	return !run->is_committed &&
+	       (has_all_legs(log) || (run->tick.is_only_change && clears_bits_degraded(log)));
+}
+
+bool legs_barrier_was_skipped(const struct cml *log)
+{
+	return !log->legs.run.tick.is_only_change && clears_bits_degraded(log);
 }
 
 void legs_barrier_begin(struct cml *log)

@@ -252,6 +252,8 @@ void legs_barrier_begin(struct cml *log);	/* at each new generation */
 void legs_barrier_flushed(struct cml *log, uint64_t id);
 uint64_t legs_barrier_for_kernel(const struct cml *log);	/* 0 = none */
 bool legs_barrier_is_passed(const struct cml *log);
+/* At a commit: a failure has replaced the TICK, so dirty bits need another one. */
+bool legs_barrier_was_skipped(const struct cml *log);
 
 /* ---- pv_errors.c ---- */
 void pv_error_send(struct cmn *cmn, uint32_t pv);

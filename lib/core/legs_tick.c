@@ -98,7 +98,8 @@ void legs_tick_committed(struct cml *log)
 	struct legs_ticks *ticks = &log->legs.ticks;
 
 	if (tick->is_uncommitted) {
-		ticks->done = tick->serves;
+		if (!legs_barrier_was_skipped(log))
+			ticks->done = tick->serves;
 		ticks->asked_ms = log->cmn->now_ms;
 		log->legs.run.member.is_witness_old = true;
 	}

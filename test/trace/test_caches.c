@@ -45,6 +45,26 @@ static const char log_write_in_flight[] =
 	IS("states 1", "current current")
 	IS("show 1", "slot0\n> oos 3");
 
+/* Dirty bits are still cleared while only a log copy is away. */
+static const char log_copy_away[] =
+	"logapart\n" TWO_STOCK DO("error 1 2") SUSPEND(1) SUSPEND(2) DO("dtr 1") DO("dtr 2")
+	DO("pin 1") ACTIVATE(1) DO("pin 2") ACTIVATE(2) IS("states 1", "current failed")
+	DO("legs 2") DO("mark 2 3") DO("clear 2 3")
+	"error 1 4 ...\nhang 1\n" SUSPEND(2) DO("land 1") DO("wait 5000")
+	IS("show 1", "slot0\n> oos 3");
+
+/* That copy fails while the TICK awaits node 1's log write, and its commit awaits nothing. */
+static const char log_copy_fails_in_tick[] =
+	"logapart\n" LEAVING "mark 1 5 ...\nhang 1\nflow ...\n" SUSPEND(2) DO("error 1 2")
+	DO("wait 1000") IS("states 1", "current failed") DO("wait 4000")
+	IS("show 1", "slot0\n> oos 3");
+
+/* Node 2's flush takes 4 s, and node 1's older log write 2 s more. */
+static const char slow_flush[] =
+	LEAVING "mark 1 5 ...\nhang 1\nflow ...\n" DO("presuspend 2")
+	"postsuspend 2 ...\nwait 4000 ...\n" DO("flushed 2") DO("wait 2000") DO("land 1")
+	IS("show 1", "slot0 5\n> oos");
+
 /* A second later, node 1 sends a TICK for its own dirty bit. */
 #define BEFORE_TICK \
 	TWO_STOCK DO("legs 1") DO("legs 2") DO("mark 1 5") DO("clear 1 5") DO("wait 5000") \
@@ -79,6 +99,9 @@ int main(void)
 	trace_play("if no leg can fail, all nodes' dirty regions are copied", no_leg_can_fail);
 	trace_play("a node that leaves awaits the errors of the others", error_unreported);
 	trace_play("and the end of their log writes", log_write_in_flight);
+	trace_play("also while a log copy has failed", log_copy_away);
+	trace_play("or fails meanwhile", log_copy_fails_in_tick);
+	trace_play("its own flush does not shorten that wait", slow_flush);
 	trace_play("a TICK from before its flush does not serve it", tick_before_flush);
 	trace_play("nor does one during the flush", tick_during_flush);
 	trace_play("a witnessed failure outlives a crash before its commit", crash_before_commit);

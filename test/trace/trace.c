@@ -257,6 +257,8 @@ static bool play_setting(struct trace *t, const struct line *l)
 		t->is_core = true;
 	else if (!strcmp(cmd, "mirrored"))
 		t->is_mirrored = true;
+	else if (!strcmp(cmd, "logapart"))
+		t->has_log_apart = true;
 	else if (!strcmp(cmd, "pushes"))
 		t->shows_pushes = true;
 	else if (!strcmp(cmd, "gen"))

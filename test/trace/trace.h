@@ -57,6 +57,7 @@
  *	# ...			a comment
  *
  * After "mirrored", tables have log format 2 with two legs and two log copies; LEGS is a mask.
+ * After "logapart" too, B is only a log copy, and the second data leg has the mask 4 and no log.
  *
  *	cut N LEGS		N's requests to these log copies fail
  *	error reach offline online N LEGS	the events of these names

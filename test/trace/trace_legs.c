@@ -5,7 +5,14 @@
 
 #include "test/trace/trace_int.h"
 
-static const struct leg_set two_legs = { .count = 2, .images = 3, .logs = 3, .id = { 10, 11 } };
+static const struct leg_set *legs_of(const struct trace *t)
+{
+	static const struct leg_set
+		paired = { .count = 2, .images = 3, .logs = 3, .id = { 10, 11 } },
+		apart = { .count = 3, .images = 5, .logs = 3, .id = { 10, 11, 12 } };
+
+	return t->has_log_apart ? &apart : &paired;
+}
 
 static void step(struct trace_node *n, struct cmn_event ev)
 {
@@ -20,7 +27,7 @@ void trace_legs_table(const struct trace_node *n, struct kabi_ctr *ctr)
 	if (n->log)
 		cml_legs_status(n->log, &status);
 	ctr->gen = LEG_TABLE_GEN;
-	ctr->legs = (struct kabi_legs){ .set = two_legs, .layout = status.layout };
+	ctr->legs = (struct kabi_legs){ .set = *legs_of(n->t), .layout = status.layout };
 }
 
 bool trace_legs_complete(struct trace_node *n)
@@ -46,7 +53,7 @@ static void pin(struct trace_node *n, uint32_t witnesses, uint32_t force)
 				   .witnesses.is_complete = witnesses };
 
 	for (uint32_t i = 1; witnesses && i <= TRACE_NODES; i++)
-		leg_witnesses_add(&request.witnesses, &two_legs, &n->t->node[i].witness);
+		leg_witnesses_add(&request.witnesses, legs_of(n->t), &n->t->node[i].witness);
 	step(n, (struct cmn_event){ .type = CMN_EV_PIN, .pin = &request });
 }
 
