@@ -34,6 +34,7 @@ struct copier_job {
 
 	bool read_failed;
 	unsigned long failed;		/* destinations with a write error */
+	blk_status_t status[COPIER_LEGS_MAX];	/* of those destinations */
 
 	struct list_head link;
 	u32 chunks;			/* in flight */
@@ -48,7 +49,7 @@ struct copier_leg {
 /* The bios of a chunk for one purpose. */
 struct chunk_io {
 	struct copier_chunk *chunk;
-	bool has_failed;	/* set by their completions */
+	blk_status_t status;	/* set by those that fail */
 };
 
 struct copier_chunk {

@@ -45,7 +45,7 @@ static void io_end(struct bio *bio)
 	unsigned long flags;
 
 	if (bio->bi_status)
-		WRITE_ONCE(io->has_failed, true);
+		WRITE_ONCE(io->status, bio->bi_status);
 	bio_put(bio);
 	spin_lock_irqsave(&copier->lock, flags);
 	if (atomic_dec_and_test(&io->chunk->pending))
@@ -139,7 +139,7 @@ static void source_was_read(struct copier_chunk *chunk)
 	struct copier_job *job = chunk->job;
 	unsigned long nr;
 
-	if (chunk->read.has_failed) {
+	if (chunk->read.status) {
 		job->read_failed = job->read_failed || !job->salvage ||
 				   !job->salvage(job, chunk->start, chunk->count, chunk->page);
 		if (job->read_failed)
@@ -159,7 +159,7 @@ static void destination_was_read(struct copier_chunk *chunk, u32 leg_nr)
 	u32 grains = chunk->unchecked[leg_nr], data = grains & chunk->nonzero;
 
 	chunk->unchecked[leg_nr] = 0;
-	if (!chunk->read.has_failed)
+	if (!chunk->read.status)
 		grains = differing_grains(chunk, grains, second_buffer(chunk));
 	if (data & ~grains)
 		*mismatches = 0;
@@ -194,8 +194,11 @@ bool cmk_chunk_advance(struct copier_chunk *chunk)
 	}
 	if (atomic_read_acquire(&chunk->pending))
 		return false;
-	for (nr = 0; nr < COPIER_LEGS_MAX; nr++)
-		if (chunk->write[nr].has_failed)
-			chunk->job->failed |= BIT(nr);
+	for (nr = 0; nr < COPIER_LEGS_MAX; nr++) {
+		if (!chunk->write[nr].status)
+			continue;
+		chunk->job->failed |= BIT(nr);
+		chunk->job->status[nr] = chunk->write[nr].status;
+	}
 	return true;
 }

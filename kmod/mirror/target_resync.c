@@ -65,7 +65,8 @@ static void copy_end_format2(struct target_copy *copy, bool read_failed, unsigne
 		queue_work(target->wq, &target->copy_work);
 		return;
 	}
-	cmk_states_fail(log, failed);
+	for_each_set_bit(nr, &failed, TARGET_LEGS_MAX)
+		cmk_states_fail_with(log, nr, copy->job.status[nr]);
 	cmk_work_done(log, copy->region, is_valid && !failed);
 	copy_free(copy);
 }

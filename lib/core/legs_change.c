@@ -172,7 +172,7 @@ static void yield_note(struct cml *log, struct cml_mem *sender)
 	sender->cut_off_until_ms = log->cmn->now_ms + LEGS_POLL_MS + CUT_OFF_MS;
 }
 
-/* A failed copy has no error code, and must not replace the reason that the array gave before. */
+/* An error without a code must not replace the reason that the array gave before. */
 static void cause_note(struct legs_failure *failure, enum leg_cause cause)
 {
 	bool is_explained = failure->cause == LEG_CAUSE_NO_SPACE ||

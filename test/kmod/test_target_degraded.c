@@ -402,6 +402,10 @@ static void test_bad_ranges(struct kt *kt)
 	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
 	OK(!copy(kt, 1) && reports_failed(kt, A), "and a failed destination");
 	repair(kt, "LEG0");
+	IS_INT(kt_cover_reject(kt, "LEG0", 'w', ENOSPC, 0), 0, "its array is full");
+	OK(!copy(kt, 1) && reports_failed(kt, A), "that fails a copy too");
+	IS_INT(kt->look.leg_error[0], -ENOSPC, "and is not mistaken for a lost cache");
+	repair(kt, "LEG0");
 }
 
 static void test_bad_on_both(struct kt *kt)
