@@ -83,6 +83,7 @@ void clu_base_init(struct clu *clu, const struct clu_ops *ops, uint32_t caps,
 	clu->callbacks = config->callbacks;
 	clu->ctx = config->ctx;
 	clu->has_locks = config->with_locks;
+	clu->decides_remainder = config->decides_remainder;
 	clu->has_process_locks = config->process_lockspace != NULL;
 	clu->groups_fd = -1;
 	list_init(&clu->groups);

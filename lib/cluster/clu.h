@@ -114,6 +114,7 @@ struct clu_config {
 	 */
 	const char *group;
 	bool with_locks;	/* open the lockspace @group and hold the node lock (cmirrord) */
+	bool decides_remainder;	/* for all daemons of the node (remainder.h); needs @with_locks */
 	/*
 	 * Instead of @with_locks: open this lockspace, in which the locks of clu_own() end with the
 	 * process, after its last thread. One process per node may use it.

@@ -31,6 +31,7 @@ struct coro_node {
 	uint32_t nodeid;		/* 0 = free */
 	char name[CORO_NAME_BYTES];	/* "" = unknown */
 	uint64_t departed_ms;		/* when it last left a view; 0 = never */
+	bool is_watched;		/* the remainder awaits its fencing, by the same lock */
 	bool is_proof_asked;		/* the PASSING lock on its node lock is wished */
 	bool is_proof_granted;		/* and held */
 	bool is_proof_fenced;		/* fencing was on from its departure to the grant */
@@ -143,5 +144,8 @@ void coro_lock_dispatch(struct coro *coro);
 int coro_lock_timeout_ms(const struct coro *coro);
 int coro_lock_prove(struct coro *coro, uint32_t nodeid) CM_MUST_CHECK;
 void coro_lock_release(struct coro *coro, uint32_t nodeid);
+/* Tells the remainder when that node is fenced, whether or not the daemon asks for a proof. */
+void coro_lock_watch(struct coro *coro, uint32_t nodeid);
+void coro_lock_unwatch(struct coro *coro, uint32_t nodeid);
 
 #endif

@@ -205,7 +205,7 @@ static void on_confchg(cpg_handle_t handle, const struct cpg_name *name,
 		return;
 	for (size_t i = 0; i < left_count; i++)
 		if (left[i].reason == CPG_REASON_NODEDOWN)
-			remainder_member_lost(&group->coro->remainder);
+			remainder_member_lost(&group->coro->remainder, left[i].nodeid);
 	mc = addrs(members, member_count, m);
 	lc = addrs(left, left_count, l);
 	jc = addrs(joined, joined_count, j);

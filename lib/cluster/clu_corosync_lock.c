@@ -22,6 +22,7 @@
 static void lock_event(struct coro *coro, const struct clu_dlm_event *ev);
 static void node_lock_event(struct coro *coro, const struct clu_dlm_event *ev);
 static void proof_event(struct coro *coro, struct coro_node *node, const struct clu_dlm_event *ev);
+static void watch_event(struct coro *coro, uint32_t nodeid, int result);
 static void judge(struct coro *coro, struct coro_node *node);
 static void proof_end(struct coro *coro, struct coro_node *node, int result);
 static void check_waiting(struct coro *coro);
@@ -93,6 +94,8 @@ static void lock_event(struct coro *coro, const struct clu_dlm_event *ev)
 		node = coro_node(coro, (uint32_t)strtoul(ev->name + strlen(NODE_LOCK), NULL, 10));
 		if (node && node->is_proof_asked)
 			proof_event(coro, node, ev);
+		if (node && node->is_watched)
+			watch_event(coro, node->nodeid, ev->result);
 	} else {
 		clu_emit_owned(&coro->base, ev->name, ev->result);
 	}
@@ -113,16 +116,29 @@ static void node_lock_event(struct coro *coro, const struct clu_dlm_event *ev)
 
 /* ---- proofs ---- */
 
+static int node_lock_want(struct coro *coro, const struct coro_node *node)
+{
+	char name[24];
+
+	snprintf(name, sizeof(name), NODE_LOCK "%u", node->nodeid);
+	return clu_dlm_want(coro->dlm, name, CLU_DLM_PASSING);
+}
+
+static void node_lock_drop_if_unused(struct coro *coro, const struct coro_node *node)
+{
+	char name[24];
+
+	if (node->is_proof_asked || node->is_watched)
+		return;
+	snprintf(name, sizeof(name), NODE_LOCK "%u", node->nodeid);
+	clu_dlm_unwant(coro->dlm, name, true);
+}
+
 int coro_lock_prove(struct coro *coro, uint32_t nodeid)
 {
 	struct coro_node *node = coro_node(coro, nodeid);
-	char name[24];
-	int r;
+	int r = node ? node_lock_want(coro, node) : -ENOMEM;
 
-	if (!node)
-		return -ENOMEM;
-	snprintf(name, sizeof(name), NODE_LOCK "%u", nodeid);
-	r = clu_dlm_want(coro->dlm, name, CLU_DLM_PASSING);
 	if (r)
 		return r;
 	node->is_proof_asked = true;
@@ -132,15 +148,43 @@ int coro_lock_prove(struct coro *coro, uint32_t nodeid)
 void coro_lock_release(struct coro *coro, uint32_t nodeid)
 {
 	struct coro_node *node = coro_node(coro, nodeid);
-	char name[24];
 
 	if (!node || !node->is_proof_asked)
 		return;
-	snprintf(name, sizeof(name), NODE_LOCK "%u", nodeid);
-	clu_dlm_unwant(coro->dlm, name, true);
 	node->is_proof_asked = false;
 	node->is_proof_granted = false;
 	node->is_proof_told = false;
+	node_lock_drop_if_unused(coro, node);
+}
+
+void coro_lock_watch(struct coro *coro, uint32_t nodeid)
+{
+	struct coro_node *node = coro_node(coro, nodeid);
+
+	if (!node || node->is_watched)
+		return;
+	clu_dlm_hold(coro->dlm, DLM_HOLD_MS);	/* it may have been in no announced view */
+	node->is_watched = !node_lock_want(coro, node);
+}
+
+void coro_lock_unwatch(struct coro *coro, uint32_t nodeid)
+{
+	struct coro_node *node = coro_node(coro, nodeid);
+
+	if (!node || !node->is_watched)
+		return;
+	node->is_watched = false;
+	node_lock_drop_if_unused(coro, node);
+}
+
+/* Without fencing the grant means nothing, but no remainder acts then (coro_may_act()). */
+static void watch_event(struct coro *coro, uint32_t nodeid, int result)
+{
+	coro_lock_unwatch(coro, nodeid);
+	if (result)
+		return;
+	remainder_member_accounted(&coro->remainder, nodeid);
+	coro_update(coro);
 }
 
 /* Since when the node is gone, at the latest. */

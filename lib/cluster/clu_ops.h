@@ -92,6 +92,7 @@ struct clu {
 	void *ctx;
 	uint32_t caps;
 	bool has_locks;			/* config->with_locks */
+	bool decides_remainder;
 	bool has_process_locks;		/* config->process_lockspace */
 	struct list groups;		/* callbacks may append to it, but remove nothing */
 	struct clu_group *primary;	/* config->group; NULL = none */

@@ -2,10 +2,10 @@
 /*
  * remainder.h - whether the nodes that remain of a shutdown may go on without quorum. Pure.
  *
- * They may if every cmirrord that has been with them since they last had quorum is still there, or
- * has ended before its node left the ring. The other nodes then run nothing. If those form a
- * cluster of their own, they get no lock before they have fenced the remainder, which cannot fence
- * them in turn. That is no more than the protocols allow for with corosync's two_node.
+ * They may if they have had quorum at a time when every lost node was fenced or back, and have lost
+ * none since. A node is lost if it leaves the ring with a running cmirrord. If the other nodes form
+ * a cluster of their own, they get no lock before they have fenced the remainder, which cannot
+ * fence them in turn. That is no more than the protocols allow for with corosync's two_node.
  */
 #ifndef CM_CLUSTER_REMAINDER_H
 #define CM_CLUSTER_REMAINDER_H
@@ -13,20 +13,22 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/cluster/clu.h"
+
 /* Starts zeroed. */
 struct remainder {
-	bool is_intact;		/* no member was lost since the last quorum */
-	bool has_loss;		/* whose ring is not known yet */
-	uint64_t loss_ring;
+	bool is_intact;
+	uint32_t lost_count;
+	uint32_t lost[2 * CLU_NODES_MAX];	/* neither fenced nor back */
 };
 
-/* A node has left the ring while its cmirrord was running. */
-void remainder_member_lost(struct remainder *remainder);
+void remainder_member_lost(struct remainder *remainder, uint32_t nodeid);
+/* That node is fenced, or a member again. */
+void remainder_member_accounted(struct remainder *remainder, uint32_t nodeid);
 /*
- * This node holds its node lock, and the membership of @ring is agreed. Returns whether it may go
- * on in this ring even without quorum. @was_allowed: an earlier cmirrord found so for this ring.
+ * This node holds its node lock, and the membership of its ring is agreed. Returns whether it may
+ * go on in this ring even without quorum. @was_allowed: an earlier cmirrord found so for this ring.
  */
-bool remainder_may_go_on(struct remainder *remainder, uint64_t ring, bool is_quorate,
-			 bool was_allowed);
+bool remainder_may_go_on(struct remainder *remainder, bool is_quorate, bool was_allowed);
 
 #endif

@@ -716,6 +716,7 @@ void sim_legs_power_loss(struct sim *s);
 
 /* ---- sim_host.c ---- */
 void sim_host_request(struct sim_node *nd, const struct kabi_req *req);
+bool sim_host_is_remainder(struct sim_node *nd);
 void sim_host_view(struct sim_node *nd);
 void sim_host_message(struct sim_node *nd, const struct sim_entry *e);
 void sim_host_event(struct sim_node *nd, struct cmn_event *ev);

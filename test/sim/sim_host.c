@@ -358,10 +358,15 @@ static void timer_arm(struct sim_node *nd)
 }
 
 /* clu_corosync_remainder.c. In every fourth run, node 2 has a release without it. */
-static bool is_remainder(struct sim_node *nd)
+bool sim_host_is_remainder(struct sim_node *nd)
 {
-	if (nd->s->small || (nd->nr == 1 && nd->s->opts.seed % 4 == 0) ||
-	    !remainder_may_go_on(&nd->remainder, nd->view_ring_id, nd->is_quorate,
+	if (!nd->is_settled || !nd->has_node_lock || nd->s->small ||
+	    (nd->nr == 1 && nd->s->opts.seed % 4 == 0))
+		return false;
+	for (uint32_t i = 0; i < nd->s->node_count; i++)
+		if (nd->view_members >> i & 1 || (nd->is_quorate && nd->s->node[i].is_fenced))
+			remainder_member_accounted(&nd->remainder, i + 1);
+	if (!remainder_may_go_on(&nd->remainder, nd->is_quorate,
 				 nd->remainder_ring == nd->view_ring_id))
 		return false;
 	if (nd->has_lost_member)
@@ -387,8 +392,8 @@ void sim_host_view(struct sim_node *nd)
 	ev.view.member_count = n;
 	ev.view.quorate = nd->is_quorate;
 	ev.view.has_node_lock = nd->has_node_lock;
-	ev.view.usable = nd->is_settled && nd->has_node_lock &&
-			 (is_remainder(nd) || nd->is_quorate);
+	ev.view.usable = sim_host_is_remainder(nd) ||
+			 (nd->is_settled && nd->has_node_lock && nd->is_quorate);
 	sim_trace(nd->s, nd, "view %llu: 0x%x%s%s%s", (unsigned long long)ev.view.nr,
 		  nd->view_members, ev.view.quorate ? ", quorate" : "",
 		  ev.view.has_node_lock ? ", locked" : "", ev.view.usable ? ", usable" : "");

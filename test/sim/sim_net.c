@@ -78,8 +78,9 @@ static void view_deliver(struct sim_node *nd, const struct sim_entry *e)
 	struct sim *s = nd->s;
 	struct sim_ev *ev;
 
-	if (nd->view_members & ~e->ring)
-		remainder_member_lost(&nd->remainder);
+	for (uint32_t i = 0; i < s->node_count; i++)
+		if ((nd->view_members & ~e->ring) >> i & 1)
+			remainder_member_lost(&nd->remainder, i + 1);
 	nd->has_lost_member = !e->is_quorate &&
 			      (nd->has_lost_member || nd->view_members & ~e->ring);
 	nd->view_nr = e->view_nr;

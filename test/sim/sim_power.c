@@ -213,6 +213,9 @@ void sim_node_fenced(struct sim_node *nd)
 		sim_node_crash(nd, "fenced");
 	sim_trace(s, nd, "is fenced");
 	nd->is_fenced = true;
+	for (uint32_t i = 0; i < s->node_count; i++)
+		if (s->node[i].has_daemon)
+			(void)sim_host_is_remainder(&s->node[i]);
 	sim_disk_node_gone(nd, true);
 	sim_legs_node_gone(nd, true);
 	sim_locks_node_gone(nd);

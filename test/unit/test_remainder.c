@@ -3,23 +3,35 @@
 #include "lib/cluster/remainder.h"
 #include "test/lib/tap.h"
 
+/* Quorum ends, with no further loss. */
+static bool outlasts_quorum(struct remainder *node)
+{
+	(void)remainder_may_go_on(node, true, false);
+	return remainder_may_go_on(node, false, false);
+}
+
 int main(void)
 {
 	struct remainder node = { 0 }, restarted = { 0 };
 
-	OK(!remainder_may_go_on(&node, 4, false, false), "not a node that never had quorum");
-	OK(remainder_may_go_on(&node, 8, true, false), "a ring with quorum");
-	OK(remainder_may_go_on(&node, 12, false, false), "what a clean departure leaves of it");
-	OK(remainder_may_go_on(&restarted, 12, false, true) &&
-	   remainder_may_go_on(&restarted, 16, false, false), "also after a restart of cmirrord");
+	OK(!remainder_may_go_on(&node, false, false), "not a node that never had quorum");
+	OK(outlasts_quorum(&node), "what clean departures leave of a ring with quorum");
+	OK(remainder_may_go_on(&restarted, false, true) &&
+	   remainder_may_go_on(&restarted, false, false), "also after a restart of cmirrord");
 
-	remainder_member_lost(&node);
-	OK(!remainder_may_go_on(&node, 16, false, false), "not after a failure");
-	OK(!remainder_may_go_on(&node, 20, false, false), "nor in a later ring");
+	remainder_member_lost(&node, 2);
+	OK(!remainder_may_go_on(&node, false, true), "not after a failure");
+	remainder_member_accounted(&node, 2);
+	OK(!remainder_may_go_on(&node, false, false), "nor if that node returns without quorum");
 
-	remainder_member_lost(&node);
-	(void)remainder_may_go_on(&node, 24, true, false);
-	OK(!remainder_may_go_on(&node, 24, false, false), "nor if the vote goes to the other side");
-	OK(remainder_may_go_on(&node, 28, false, false), "a failure that left quorum is over");
+	remainder_member_lost(&node, 4);
+	remainder_member_lost(&node, 5);
+	remainder_member_lost(&node, 4);
+	OK(!outlasts_quorum(&node), "quorum does not make up for fencing");
+	remainder_member_accounted(&node, 4);
+	remainder_member_accounted(&node, 3);
+	OK(!outlasts_quorum(&node), "of each lost node");
+	remainder_member_accounted(&node, 5);
+	OK(outlasts_quorum(&node), "after it, even the quorum device may go");
 	return tap_done();
 }
