@@ -28,16 +28,16 @@ goes_down() {
 	nobody_fenced
 }
 has_no_quorum() { on 4 cmirrorctl dump | has -x quorate=0; }
-log_is_clean() {
+log_save() {
 	local extent=${log_disk##*:}
 	dd if="$RIG_DIR/mem/disk-${log_disk:8:1}" of="$RIG_DIR/mlog" bs=1M count=4 status=none \
 		skip=$((1 + ${extent%-*} * 4))
-	"$CM_TOP_BUILDDIR/tools/cmirror-logdump" show "$RIG_DIR/mlog" | has 'deactivated cleanly'
 }
 all_come_back() {
 	local n file
-	log_is_clean
+	log_save
 	boot 1 2 3 4
+	on 1 cmirror-logdump show /host/mlog | has 'deactivated cleanly'
 	for n in 1 2 3 4; do units_active $n cmirror-active; done
 	mount_all
 	for file in "${files[@]}"; do on 1 cmp /host/data "/mnt/$file"; done
