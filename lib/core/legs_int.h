@@ -62,6 +62,7 @@ struct legs_tests {
 	uint32_t wanted;	/* legs whose test write has yet to start */
 	uint32_t passed;	/* since this member's last error */
 	uint32_t unexplained;	/* legs whose error may mean a lost cache, until their test */
+	uint32_t unread;	/* the same without a test write, until their PV is read */
 	uint64_t asked_view;
 	/* The last LEG_POLL */
 	uint64_t view, since_ms;
@@ -258,6 +259,7 @@ bool legs_barrier_was_skipped(const struct cml *log);
 /* ---- pv_errors.c ---- */
 void pv_error_send(struct cmn *cmn, uint32_t pv);
 void pv_error_of_leg(struct cml *log, uint32_t nr);
+void pv_errors_pump(struct cml *log);	/* reads the PVs of failed legs that take no test write */
 void pv_error_deliver(struct cmn *cmn, uint32_t pv);
 
 /* ---- legs_delegate.c ---- */

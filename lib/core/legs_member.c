@@ -181,6 +181,7 @@ void legs_member_pump(struct cml *log)
 		return;
 	is_applied = legs_tables_follow(log);
 	legs_tests_pump(log);
+	pv_errors_pump(log);
 	legs_report(log);
 	legs_missed_pump(log, is_applied);
 	if (legs_witness(log) && is_applied && !may_copy_unknown(log))

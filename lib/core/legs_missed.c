@@ -39,6 +39,7 @@ static void suspects_fail(struct cml *log, uint32_t legs)
 {
 	legs_error(log, legs, 0);
 	log->legs.run.tests.unexplained &= ~legs;
+	log->legs.run.tests.unread &= ~legs;
 }
 
 void legs_suspect(struct cml *log, uint32_t legs)

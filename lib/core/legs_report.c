@@ -32,6 +32,7 @@ void legs_error(struct cml *log, uint32_t legs, int error)
 	if (!error || error == -EIO || leg_cause_of(error) == LEG_CAUSE_REJECTED) {
 		tests->wanted |= added;
 		tests->unexplained |= added & legs_testable(log);
+		tests->unread |= added & legs_states(log)->live & ~legs_testable(log);
 	}
 }
 

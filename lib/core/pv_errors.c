@@ -42,6 +42,23 @@ void pv_error_of_leg(struct cml *log, uint32_t nr)
 		pv_error_send(log->cmn, log->legs.domains.pv[nr]);
 }
 
+void pv_errors_pump(struct cml *log)
+{
+	struct cmn *cmn = log->cmn;
+	uint64_t since_ms = log->legs.run.member.error_ms;
+
+	for_each_leg(nr, log->legs.run.tests.unread) {
+		const struct pv_poll *poll = pv_poll_ask(cmn, log->legs.domains.pv[nr], since_ms);
+		size_t own = (size_t)(cmn_peer(cmn, cmn->cfg.nodeid) - cmn->peer);
+		enum pv_reach reach = poll ? pv_poll_reach(cmn, poll, own, since_ms) : PV_FAILS;
+
+		if (reach == PV_WORKS)
+			pv_error_of_leg(log, nr);
+		if (reach != PV_UNKNOWN)
+			log->legs.run.tests.unread &= ~leg_bit(nr);
+	}
+}
+
 void pv_error_deliver(struct cmn *cmn, uint32_t pv)
 {
 	for (uint32_t i = 0; i < cmn->log_end; i++) {

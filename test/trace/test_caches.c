@@ -28,6 +28,13 @@ static const char path_lost[] =
 	PLACED "cut 2 2\nksays 2 2 ...\n"
 	IS("disk 2 2", "2 send LEG_REPORT");
 
+/* A leg without a log copy takes no test write, so node 2 reads its PV. */
+#define PV_IS_READ(cut) \
+	"logapart\n" PLACED "cut 2 " #cut "\nerror 2 4 ...\ndeliver ...\npvread 2 ...\n"
+
+static const char pv_answers[] = PV_IS_READ(0) IS("deliver\nwait 1", "2 send PV_TESTED");
+static const char pv_is_away[] = PV_IS_READ(4) "deliver\nwait 1\n";
+
 static const char no_leg_can_fail[] =
 	TWO_MODULES "kmarks 1 8\n" DO("ksays 2 3")
 	IS("show 1", "slot0\n> oos 3");
@@ -96,6 +103,8 @@ int main(void)
 	trace_play("and so does a mirror on other PVs", other_pv);
 	trace_play("an error of an array that answers is announced for its PV", array_answers);
 	trace_play("that of a lost path is not", path_lost);
+	trace_play("a leg without a log copy is announced if its PV can be read", pv_answers);
+	trace_play("and not otherwise", pv_is_away);
 	trace_play("if no leg can fail, all nodes' dirty regions are copied", no_leg_can_fail);
 	trace_play("a node that leaves awaits the errors of the others", error_unreported);
 	trace_play("and the end of their log writes", log_write_in_flight);

@@ -68,7 +68,8 @@
  *	witnessed N		its witness file is written
  *	pinned N | states N	the result of the pin; the legs according to N
  *	ksays N FAILED [JOINED] | kmarks N MARKS | klegs N	the module says, has, was told
- *	pvs N | pverror N PV	the legs lie on the PVs 5 and 7; another program's flush fails
+ *	pvs N | pverror N PV	the legs lie on the PVs 5, 7, 11; another program's flush fails
+ *	pvread N		its read of a PV ends; it fails if that leg is cut
  *	unrecord N LEGS		these copies lose their leg records
  *	snapshot N | restore N | copies N	the second log copy; does it equal the first?
  *	backup N | undo N	both log copies, while they are equal

@@ -59,6 +59,7 @@ struct trace_node {
 	uint32_t cut;			/* log copies that it does not reach */
 	struct leg_record witness;
 	bool is_witnessing, is_fetching;
+	uint32_t pv_in_read;
 	bool tells_notices, poses;
 	uint16_t proto_max;		/* 0 = the latest */
 };

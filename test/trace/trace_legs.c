@@ -30,10 +30,27 @@ void trace_legs_table(const struct trace_node *n, struct kabi_ctr *ctr)
 	ctr->legs = (struct kabi_legs){ .set = *legs_of(n->t), .layout = status.layout };
 }
 
+static const struct leg_domains placement = { .pv = { 5, 7, 11 } };
+
+static void pv_read_complete(struct trace_node *n)
+{
+	struct cmn_event ev = { .type = CMN_EV_PV_READ, .id = n->pv_in_read };
+
+	for_each_leg(nr, n->cut)
+		if (placement.pv[nr] == ev.id)
+			ev.result = -EIO;
+	n->pv_in_read = 0;
+	trace_step(n, &ev);
+}
+
 bool trace_legs_complete(struct trace_node *n)
 {
-	if (!n->is_started || (!n->is_witnessing && !n->is_fetching))
+	if (!n->is_started || (!n->is_witnessing && !n->is_fetching && !n->pv_in_read))
 		return false;
+	if (n->pv_in_read) {
+		pv_read_complete(n);
+		return true;
+	}
 	if (n->is_witnessing) {
 		n->is_witnessing = false;
 		step(n, (struct cmn_event){ .type = CMN_EV_WITNESS_DONE });
@@ -130,7 +147,6 @@ static void records_wipe(struct trace *t, uint32_t legs)
 bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint32_t second)
 {
 	static const struct cml_pin hold = { .client = WIRE_CLIENT_CONNECTOR };
-	static const struct leg_domains placement = { .pv = { 5, 7 } };
 	struct trace *t = n->t;
 
 	if (!strcmp(cmd, "cut"))
@@ -175,6 +191,8 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 		step(n, (struct cmn_event){ .type = CMN_EV_TIMER, .time_s = first });
 	else if (!strcmp(cmd, "pvs"))
 		step(n, (struct cmn_event){ .type = CMN_EV_LEG_DOMAINS, .domains = &placement });
+	else if (!strcmp(cmd, "pvread"))
+		pv_read_complete(n);
 	else if (!strcmp(cmd, "pverror"))
 		trace_step(n, &(struct cmn_event){ .type = CMN_EV_PV_ERROR, .id = first });
 	else if (!strcmp(cmd, "unrecord"))

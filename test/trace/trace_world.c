@@ -270,9 +270,11 @@ static void emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_FETCH_MARKS:
 		n->is_fetching = true;
 		return;
+	case CMN_FX_READ_PV:
+		n->pv_in_read = (uint32_t)fx->id;
+		return;
 	case CMN_FX_PROXY_NOTES:
 	case CMN_FX_FOREIGN_WITNESS:
-	case CMN_FX_READ_PV:
 		CM_UNREACHABLE();
 	case CMN_FX_NOTICE:
 		fx_notice(n, fx);
@@ -342,6 +344,7 @@ void trace_start(struct trace_node *n, uint8_t boot, uint8_t machine)
 	n->is_started = true;
 	n->dio_count = n->flush_count = 0;
 	n->has_hung = n->is_witnessing = n->is_fetching = false;
+	n->pv_in_read = 0;
 	n->own_asked = false;
 	n->proofs = 0;
 	n->members = 0;
