@@ -109,7 +109,8 @@ fill 1 data old
 on 1 "lvcreate -s -L4M -n snap vg/data $pv/a $pv/b"
 on 1 "lvcreate -y -m0 -an -Zn -l100%PVS -n rest vg $pv/b $pv/c"
 merge_delay ''
-on 1 lvextend -L8M vg/snap
+check_refusal 1 'With --force' lvextend -L8M vg/snap
+on 1 lvextend --force -L8M vg/snap
 fill 1 data spoiled
 merge_check
 on 1 lvremove -y vg/data vg/rest
