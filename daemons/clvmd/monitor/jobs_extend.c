@@ -168,6 +168,7 @@ static int store_extend(struct extension *e, uint32_t index, struct cm_errmsg *e
 	const struct store_growth *growth = &e->growth[index];
 	const struct mir_snapshot *snapshot = snapshot_to_extend(e, index);
 	uint64_t extent_sect = e->vg->pvs->extent_sect, extents;
+	struct cm_errmsg ignored;
 
 	if (!snapshot || growth->size_sect <= snapshot->store.len_sect)
 		return 0;
@@ -177,7 +178,7 @@ static int store_extend(struct extension *e, uint32_t index, struct cm_errmsg *e
 		int r = lvextend(e, snapshot, snapshot->store.len_sect + extents * extent_sect,
 				 is_last, err);
 
-		if (!r || metadata_load(e, err))
+		if (!r || metadata_load(e, &ignored))
 			return r;
 		snapshot = snapshot_to_extend(e, index);
 		if (!snapshot)
