@@ -5,7 +5,8 @@
  *
  * It also holds writes to a reserve at the end of the store, until a larger table replaces this
  * one. dm-snapshot allocates only so far ahead of its copies, so the store cannot overflow
- * meanwhile. A message or the time limit opens the reserve.
+ * meanwhile. A message or the time limit opens the reserve. That may extend beyond the device,
+ * where writes then fail, and reads return zeros.
  */
 #include <linux/module.h>
 #include <linux/slab.h>
@@ -17,7 +18,7 @@
 struct queue {
 	struct dm_target *ti;
 	struct dm_dev *dev;
-	sector_t reserve_sect;
+	sector_t dev_sect, reserve_sect;	/* @dev_sect: what the table has of the device */
 	unsigned int wait_s;
 	struct delayed_work expiry;
 	spinlock_t lock;	/* for the rest */
@@ -79,6 +80,16 @@ static void clone_end(struct bio *clone)
 	bio_endio(bio);
 }
 
+/* dm-snapshot reads ahead for metadata areas, and zeros end its list. */
+static void excess_end(struct bio *bio)
+{
+	if (bio_op(bio) == REQ_OP_READ)
+		zero_fill_bio(bio);
+	else
+		bio->bi_status = BLK_STS_NOSPC;
+	bio_endio(bio);
+}
+
 static int queue_map(struct dm_target *ti, struct bio *bio)
 {
 	struct queue_bio *state = dm_per_bio_data(bio, sizeof(*state));
@@ -91,6 +102,10 @@ static int queue_map(struct dm_target *ti, struct bio *bio)
 	state->queue = ti->private;
 	if (bio_is_diverted(state->queue, bio, false))
 		return DM_MAPIO_SUBMITTED;
+	if (bio_end_sector(bio) > state->queue->dev_sect) {
+		excess_end(bio);
+		return DM_MAPIO_SUBMITTED;
+	}
 	r = bio_init_clone(state->queue->dev->bdev, &state->clone, bio, GFP_NOIO);
 	state->clone.bi_opf &= ~(REQ_POLLED | REQ_DRV | REQ_RAHEAD | REQ_FAILFAST_MASK);
 	/* An array may lose its cache in an outage, after which dm-snapshot would go on. */
@@ -225,6 +240,10 @@ static int queue_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		return r;
 	}
 	queue->ti = ti;
+	queue->dev_sect = ti->len;
+	if (reserve_sect)
+		queue->dev_sect = clamp_t(sector_t, bdev_nr_sectors(queue->dev->bdev),
+					  ti->len - reserve_sect, ti->len);
 	queue->reserve_sect = reserve_sect;
 	queue->wait_s = wait_s;
 	INIT_DELAYED_WORK(&queue->expiry, reserve_expire);
@@ -250,7 +269,7 @@ static int queue_iterate_devices(struct dm_target *ti, iterate_devices_callout_f
 {
 	struct queue *queue = ti->private;
 
-	return fn(ti, queue->dev, 0, ti->len, data);
+	return fn(ti, queue->dev, 0, queue->dev_sect, data);
 }
 
 struct target_type csnap_queue_type = {

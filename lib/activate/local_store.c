@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "lib/device/multipath.h"
 #include "lib/metadata/mir.h"
 
@@ -97,6 +98,18 @@ bool local_store_read(const char *dir, const char *dm_uuid, struct local_store *
 	return exists;
 }
 
+/* During a merge, the queues of the other stores are longer than their devices. */
+static uint64_t store_size_sect(const struct local_store *store, uint64_t queue_sect)
+{
+	struct dmdev_info info;
+	uint64_t size_sect = 0;
+
+	if (device_find(store->dm_uuid, "-" MIR_STORE_LAYER, &info))
+		size_sect = cm_sysfs_number("/sys/dev/block/%u:%u/size", info.dev.major,
+					    info.dev.minor);
+	return size_sect && size_sect < queue_sect ? size_sect : queue_sect;
+}
+
 void local_store_read_status(struct local_store *store)
 {
 	const char *device = store->is_merging ? store->origin_uuid : store->dm_uuid;
@@ -110,7 +123,7 @@ void local_store_read_status(struct local_store *store)
 	    dm_get_status_snapshot(mem, line, &status)) {
 		store->is_invalid |= status->invalid || status->overflow;
 		store->has_merge_failed = status->merge_failed;
-		store->store_sect = status->total_sectors;
+		store->store_sect = store_size_sect(store, status->total_sectors);
 		store->used_sect = status->used_sectors;
 		store->metadata_sect = status->metadata_sectors;
 	}

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/activate/local_store.h"
 #include "lib/format/snap_size.h"
@@ -97,7 +98,8 @@ void report_snapshot_fill_local(struct report_snapshot *snapshot, const struct l
 
 	*snapshot = (struct report_snapshot){
 		.size_bytes = store->size_sect * 512, .chunk_bytes = store->chunk_sect * 512ULL,
-		.store_bytes = store->store_sect * 512, .used_bytes = store->used_sect * 512,
+		.store_bytes = store->store_sect * 512,
+		.used_bytes = MIN(store->used_sect, store->store_sect) * 512,
 		.is_local = true, .is_merging = store->is_merging,
 		.has_merge_failed = store->has_merge_failed,
 	};

@@ -38,13 +38,13 @@ snapshots_end 48 fixed
 extension_set 70
 cluster_up
 
-echo "== a guest writes during a rollback"
+echo "== during a rollback, a guest has more in flight than the newer snapshot has room"
 on 1 lvcreate -qq -s -L 52M -n older vg/data
 word_fill data bad 16
 on 1 lvcreate -qq -s -L 4M -n newer vg/data
 sum=$(on 1 'cksum < /dev/vg/newer')
 on 1 'lvconvert --merge --background vg/older && test -e /dev/mapper/vg-newer-que &&
-	'"$(overwrite_command 16 32)"
+	dd if=/dev/zero of=/dev/vg/data bs=32M seek=16M count=1 oflag=direct,seek_bytes status=none'
 wait_for 90 "the end of the merge" is_gone older
 same "$(on 1 'cksum < /dev/vg/newer')" "$sum" "the newer snapshot"
 word_check vg/data old 16

@@ -55,36 +55,40 @@ static bool cannot_queue(const char *store)
 	return dmdev_is_type(store, "mirror") && !dmdev_has_target(LOCAL_STORE_QUEUE_TARGET);
 }
 
-/* The header and the first metadata area are written while a table is loaded. */
-static uint64_t reserve_sect_of(const struct mir_snapshot *snapshot)
+/*
+ * The writes to a merging origin make dm-snapshot allocate without a bound. With @is_beside_merge,
+ * the queue is therefore as long as a store that cannot fill, with the excess in the reserve.
+ */
+static void reserve_add(const struct mir_snapshot *snapshot, bool is_beside_merge,
+			struct dmdev_target *target, char line[DMDEV_PARAMS_BYTES])
 {
-	uint64_t store_sect = snapshot->store.len_sect, start_sect = 2ULL * snapshot->chunk_sect;
-
-	if (store_sect <= start_sect || !dmdev_has_target_version(LOCAL_STORE_QUEUE_TARGET, 1, 1) ||
-	    store_sect >= snap_full_store_sect(snapshot->chunk_sect, snapshot->len_sect))
-		return 0;
-	return MIN(RESERVE_CHUNKS * snapshot->chunk_sect, store_sect - start_sect);
-}
-
-static void queue_line(const struct mir_snapshot *snapshot, const char *path, char *line)
-{
-	uint64_t reserve_sect = reserve_sect_of(snapshot);
+	uint64_t store_sect = snapshot->store.len_sect, open_sect, full_sect;
+	size_t len = strlen(line);
 	struct cm_errmsg ignored;
 	struct conf conf;
 
+	if (!snapshot->chunk_sect || !dmdev_has_target_version(LOCAL_STORE_QUEUE_TARGET, 1, 1))
+		return;
+	full_sect = snap_full_store_sect(snapshot->chunk_sect, snapshot->len_sect);
+	/* The header and the first metadata area are written while a table is loaded. */
+	open_sect = MAX(store_sect - MIN(store_sect, RESERVE_CHUNKS * snapshot->chunk_sect),
+			2ULL * snapshot->chunk_sect);
+	if (store_sect >= full_sect || store_sect <= open_sect)
+		return;
+	if (is_beside_merge)
+		target->len_sect = full_sect;
 	conf_defaults(&conf);
 	(void)!conf_read(CM_CONF_FILE, &conf, &ignored);
-	if (reserve_sect)
-		(void)snprintf(line, DMDEV_PARAMS_BYTES, "%s %" PRIu64 " %u", path, reserve_sect,
-			       conf.snapshot_extend_wait_s);
-	else
-		(void)snprintf(line, DMDEV_PARAMS_BYTES, "%s", path);
+	(void)snprintf(line + len, DMDEV_PARAMS_BYTES - len, " %" PRIu64 " %u",
+		       target->len_sect - open_sect, conf.snapshot_extend_wait_s);
 }
 
 /* A new table would reinstate a failed path, so it is loaded only if the store has changed. */
-static int queue_start(const struct mir_snapshot *snapshot, uint32_t *cookie, struct cm_errmsg *err)
+static int queue_start(const struct mir_snapshot *snapshot, bool is_beside_merge, uint32_t *cookie,
+		       struct cm_errmsg *err)
 {
-	char name[DMDEV_NAME_BYTES], path[DEVICE_NUMBER_BYTES], type[32], line[DMDEV_PARAMS_BYTES];
+	char name[DMDEV_NAME_BYTES], path[DEVICE_NUMBER_BYTES], line[DMDEV_PARAMS_BYTES];
+	char type[32] = "", old_line[DMDEV_PARAMS_BYTES];
 	struct dmdev_target target = { 0, snapshot->store.len_sect, "multipath", line };
 	struct data_device queue = queue_of(snapshot->dm_uuid);
 	struct dmdev_create create = { .dm_name = name, .dm_uuid = queue.uuid, .is_hidden = true,
@@ -95,12 +99,12 @@ static int queue_start(const struct mir_snapshot *snapshot, uint32_t *cookie, st
 	int r = dmdev_info(queue.uuid, &info, err);
 
 	if (!r && info.has_live_table && !info.is_suspended)
-		r = dmdev_table(queue.uuid, type, line, &len_sect, err);
+		r = dmdev_table(queue.uuid, type, old_line, &len_sect, err);
 	if (!r)
 		r = device_number(snapshot->store.dm_uuid, path, err);
-	is_linear &= !len_sect || !strcmp(type, "linear");	/* multipath is immutable */
-	if (r || (len_sect && len_sect == target.len_sect && is_linear == !strcmp(type, "linear")))
+	if (r)
 		return r;
+	is_linear &= !len_sect || !strcmp(type, "linear");	/* multipath is immutable */
 	(void)snprintf(name, sizeof(name), "%s-" QUEUE_NAME, snapshot->dm_name);
 	(void)snprintf(line, sizeof(line),
 		       "3 queue_if_no_path queue_mode bio 0 1 1 round-robin 0 1 1 %s 1", path);
@@ -109,8 +113,12 @@ static int queue_start(const struct mir_snapshot *snapshot, uint32_t *cookie, st
 		(void)snprintf(line, sizeof(line), "%s 0", path);
 	} else if (dmdev_has_target(LOCAL_STORE_QUEUE_TARGET)) {
 		target.type = LOCAL_STORE_QUEUE_TARGET;
-		queue_line(snapshot, path, line);
+		(void)snprintf(line, sizeof(line), "%s", path);
+		reserve_add(snapshot, is_beside_merge, &target, line);
 	}
+	if (len_sect == target.len_sect && is_linear == !strcmp(type, "linear") &&
+	    (strcmp(type, LOCAL_STORE_QUEUE_TARGET) != 0 || !strcmp(line, old_line)))
+		return 0;
 	return info.exists ? dmdev_renew(queue.uuid, &target, 1, false, cookie, err) :
 			     dmdev_create(&create, &info.dev, err);
 }
@@ -265,7 +273,8 @@ static int line_prepare(const struct stack *stack, const struct mir_snapshot *sn
 			char line[LINE_BYTES], struct cm_errmsg *err)
 {
 	char data[DEVICE_NUMBER_BYTES], queue[DEVICE_NUMBER_BYTES];
-	int r = queue_start(snapshot, stack->cookie, err);
+	int r = queue_start(snapshot, stack->merging && stack->merging != snapshot, stack->cookie,
+			    err);
 
 	if (!r)
 		r = device_number(data_device_of(stack->mir->dm_uuid).uuid, data, err);
@@ -370,12 +379,16 @@ static int store_resize(const struct mir *store, uint32_t *cookie, struct cm_err
 {
 	const struct data_device device = data_device_for(store);
 	struct local_store running = { .size_sect = 0 };
+	bool is_beside_merge;
 
 	(void)local_store_read(CLVMD_LOCAL_STORES, store->dm_uuid, &running);
+	is_beside_merge = !running.is_merging &&
+			  dmdev_is_type(store->top_dm_uuid, "snapshot-merge");
 	return queue_start(&(struct mir_snapshot){
 		.dm_name = store->dm_name, .dm_uuid = store->dm_uuid,
 		.chunk_sect = store->chunk_sect, .len_sect = running.size_sect,
-		.store = { .dm_uuid = device.uuid, .len_sect = store->len_sect } }, cookie, err);
+		.store = { .dm_uuid = device.uuid, .len_sect = store->len_sect } },
+		is_beside_merge, cookie, err);
 }
 
 static bool has_full_store(const char *origin)

@@ -128,7 +128,9 @@ int stack_origin_suspend(const struct work *w, struct cm_errmsg *err)
 {
 	int r;
 
-	local_reserves_open(w->dm_uuid);
+	/* The writes to a merging origin can exceed a reserve, so the suspend rather fails. */
+	if (!dmdev_is_type(w->dm_uuid, "snapshot-merge"))
+		local_reserves_open(w->dm_uuid);
 	stack_drain_alarm();
 	r = dmdev_suspend(w->dm_uuid, err);
 	if (!alarm(0) && r)
