@@ -20,14 +20,25 @@ static const struct mir_area *first_area_on(const struct mir_sub *sub, const cha
 	return NULL;
 }
 
+/* The last of the linear segments that follow each other on the PV of this one. */
+static const struct mir_seg *run_end(const struct mir_sub *sub, const struct mir_seg *seg)
+{
+	while (seg + 1 < sub->seg + sub->seg_count && seg->area_count == 1 &&
+	       seg[1].area_count == 1 && !strcmp(seg[1].area->pv_uuid, seg->area->pv_uuid))
+		seg++;
+	return seg;
+}
+
 void leg_luns_print(const struct mir_sub *sub, char *text, size_t size)
 {
 	size_t len = 0;
 
 	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++) {
+		const struct mir_seg *end = run_end(sub, seg);
+
 		for (uint64_t i = 0; i < seg->area_count; i++) {
 			uint64_t first = seg->start_sect + i * seg->stripe_sect;
-			uint64_t last = seg->start_sect + seg->len_sect - 1 -
+			uint64_t last = end->start_sect + end->len_sect - 1 -
 					(seg->area_count - 1 - i) * seg->stripe_sect;
 			size_t added;
 
