@@ -131,7 +131,6 @@ static int workers_create(struct target *target)
 	INIT_WORK(&target->event_work, event_work);
 	cmk_throttle_init(&target->throttle);
 	cmk_writes_init(target);
-	cmk_discards_init(target);
 	cmk_reads_init(target);
 	cmk_stable_init(target);
 	cmk_degraded_init(target);
@@ -139,8 +138,7 @@ static int workers_create(struct target *target)
 	INIT_WORK(&target->suspect_work, cmk_probe_work);
 	mutex_init(&target->probe_mutex);
 	target->probe_page = alloc_page(GFP_KERNEL);
-	target->discard_page = alloc_page(GFP_KERNEL);
-	if (!target->probe_page || !target->discard_page || cmk_buffers_init(target))
+	if (!target->probe_page || cmk_discards_init(target) || cmk_buffers_init(target))
 		return -ENOMEM;
 	/* One per mirror, so that a leg that blocks cannot occupy the rescuer of other mirrors. */
 	target->wq = alloc_workqueue("cmirror-io", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 0);
@@ -156,8 +154,7 @@ static void target_free(struct target *target)
 		destroy_workqueue(target->wq);
 	if (target->probe_page)
 		__free_page(target->probe_page);
-	if (target->discard_page)
-		__free_page(target->discard_page);
+	cmk_zeroing_exit(target);
 	cmk_buffers_exit(target);
 	cmk_table_release(target);
 	kfree(target);
@@ -268,7 +265,8 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	io->reached_legs = 0;
 	io->unprobed_legs = 0;
 	io->tries = 0;
-	io->is_started_discard = false;
+	io->plan = PLAN_SEND;
+	io->started_sect = 0;
 	io->has_reported = false;
 	io->was_read_ahead = bio->bi_opf & REQ_RAHEAD;
 	io->writer = current->pid;
@@ -291,7 +289,7 @@ static int target_map(struct dm_target *ti, struct bio *bio)
 	else if (bio_has_data(bio))
 		data_write_map(io);
 	else if (bio_op(bio) == REQ_OP_DISCARD)
-		cmk_queue_add(io, &io->target->discarding);
+		cmk_map_discard(io);
 	else
 		cmk_map_write(io);
 	return DM_MAPIO_SUBMITTED;
@@ -312,10 +310,15 @@ static int target_iterate_devices(struct dm_target *ti, iterate_devices_callout_
 
 static void suspend_set(struct target *target, enum suspend_kind kind)
 {
+	u32 i;
+
 	spin_lock_irq(&target->log->lock);
 	target->suspend = kind;
 	target_queue_run(target, &target->stalled);
 	target_queue_run(target, &target->held);
+	/* The tables of the legs can change during a suspend. */
+	for (i = 0; kind == SUSPEND_NONE && i < target->leg_count; i++)
+		cmk_effects_forget(&target->leg[i]);
 	spin_unlock_irq(&target->log->lock);
 }
 

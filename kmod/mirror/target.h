@@ -6,6 +6,7 @@
  *	target_table.c	parsing the table line
  *	target_write.c	writes, flushes and discards
  *	target_discard.c	which parts of a discard reach the legs, and when
+ *	target_discard_effect.c	what a leg returns after a discard
  *	target_zeroing.c	zeroing the data that a leg has kept after a discard
  *	target_buffer.c	the target's own copy of a write's data
  *	target_read.c	read balancing and retries
@@ -38,7 +39,8 @@
 #define WRITE_SECT_MAX		8192	/* of a write with data, which may have to be copied */
 #define TARGET_LEGS_MAX		COPIER_LEGS_MAX
 #define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
-#define DISCARD_UNIT_NONE	U32_MAX
+#define DISCARD_ZONES		8	/* per leg; others are tested again */
+#define DISCARD_MARKER		0xa5
 #define TARGET_PRIMARY		0	/* log format 1: the leg that is right where legs differ */
 
 /*
@@ -88,6 +90,31 @@ struct sector_range {
 	u32 count;
 };
 
+/* What a leg returns for a discarded range. */
+enum discard_effect {
+	DISCARD_UNTESTED,
+	DISCARD_ZEROES,
+	DISCARD_KEEPS,		/* the old data */
+	DISCARD_UNEVEN,		/* either of these */
+	DISCARD_GARBLES,	/* something else, so that writing zeros would allocate the range */
+};
+
+struct discard_zone {
+	sector_t start, end;	/* in the mirror */
+	enum discard_effect effect;
+	u32 unit;		/* sectors: DISCARD_ZEROES holds for aligned ranges of this size */
+	u32 block_sect;		/* that were tested */
+	u64 tested_at;		/* jiffies */
+};
+
+enum discard_plan {
+	PLAN_SEND,		/* all legs zero it; also of any I/O that is no discard */
+	PLAN_READ_BACK,		/* send it, and zero what a leg has kept */
+	PLAN_TEST,		/* the same, with a test of the legs */
+	PLAN_IGNORE,
+	PLAN_MATCH,		/* do not send it, but copy the zeros of the first current leg */
+};
+
 struct target_leg {
 	struct dm_dev *dev;
 	sector_t offset;
@@ -99,8 +126,8 @@ struct target_leg {
 	struct sector_range bad[TARGET_BAD_RANGES];	/* unreadable here, read elsewhere */
 	u32 suspect_count;		/* also read without the lock */
 	struct sector_range suspect[TARGET_BAD_RANGES];	/* failed reads, not yet probed */
-	/* Sectors: it zeroes aligned discards of this size. 0 = not tested. Needs no lock. */
-	u32 discard_unit;
+	struct discard_zone zone[DISCARD_ZONES];
+	u32 zones_epoch;		/* a test that began in another is void */
 
 	/* Hints for read balancing; no lock. */
 	enum read_policy policy;
@@ -172,8 +199,8 @@ struct target {
 	struct target_queue starved;	/* writes that have found no memory for their copy */
 	struct target_queue discarding;	/* discards that have not started */
 	struct target_queue discarded;	/* discards whose result on the legs is to be checked */
-	u32 started_discards;
-	struct page *discard_page;	/* belongs to the work of `discarded` */
+	u32 started_sect;		/* the sum of those of its discards */
+	struct zeroing *zeroing;
 	struct percpu_counter copied_pages;
 	struct write_buffer *reserve;
 	unsigned long reserve_is_taken;	/* a bit lock */
@@ -219,7 +246,8 @@ struct target_io {
 	u32 reached_legs;		/* that have the write, or have it in flight */
 	bool fails_fast, is_from_server;	/* csnap_mirror.h */
 	bool was_read_ahead;		/* a retry has lost that flag */
-	bool is_started_discard;
+	enum discard_plan plan;
+	u32 started_sect;		/* what a discard counts for once it has started */
 	u8 read_leg;
 	u8 unprobed_legs;		/* of a read's failed_legs: they may be dead */
 	u8 tries;			/* that ended in a bad range on every leg */
@@ -271,16 +299,33 @@ void cmk_map_read(struct target_io *io);
 bool cmk_read_salvage(struct target_io *io);
 
 /* ---- target_discard.c ---- */
-void cmk_discards_init(struct target *target);
+int cmk_discards_init(struct target *target);	/* 0 or -ENOMEM */
 /* May shorten the discard. Returns false if that part is to be ignored. */
 bool cmk_discard_accept(struct target_io *io);
-void cmk_discard_leave(struct target *target);	/* any context; a started one ends */
+void cmk_map_discard(struct target_io *io);
+void cmk_discard_end(struct target_io *io);	/* any context; its clones have ended */
+void cmk_discard_leave(struct target_io *io);	/* any context; a started one ends */
 
-/* ---- target_zeroing.c ---- */
-/* Is a large discard on these legs checked with a few reads? */
-bool cmk_zeroing_is_quick(const struct target *target, unsigned long legs);
-/* Sleeps. Makes the range of a discard read as zeros on a leg, which may have refused it. */
-blk_status_t cmk_zeroing_run(struct target_io *io, struct target_leg *leg, bool was_refused);
+/* ---- target_discard_effect.c: under log->lock, except for the test ---- */
+/* DISCARD_UNTESTED only if the range has room for a test. Sets @unit with DISCARD_ZEROES. */
+enum discard_effect cmk_effect_of(const struct target_leg *leg, sector_t start, sector_t end,
+				  u32 *unit);
+/* Sleeps. Leaves data in the range, unless it finds DISCARD_ZEROES. */
+void cmk_effect_test(struct target *target, struct target_leg *leg, sector_t start, sector_t end);
+void cmk_effects_forget(struct target_leg *leg);
+void cmk_effects_doubt(struct target_leg *leg);		/* forgets only DISCARD_ZEROES */
+
+/* ---- target_zeroing.c: all sleep ---- */
+int cmk_zeroing_init(struct target *target);	/* 0 or -ENOMEM */
+void cmk_zeroing_exit(struct target *target);
+/* Zeroes the range on @legs, except where @model, if any, has data. Records errors in @io. */
+void cmk_zeroing_run(struct target_io *io, unsigned long legs, const struct target_leg *model,
+		     sector_t start, sector_t end);
+blk_status_t cmk_marker_write(struct target *target, const struct target_leg *leg, sector_t start,
+			      sector_t end);
+/* What has become of the marker. DISCARD_UNEVEN after an error. */
+enum discard_effect cmk_marker_check(struct target *target, const struct target_leg *leg,
+				     sector_t start, sector_t end);
 
 /* ---- target_registry.c ---- */
 void cmk_registry_add(struct target *target, dev_t dev);
@@ -373,6 +418,9 @@ u32 cmk_leg_complete(struct bio *clone);
 /* Reads or writes the first @bytes of @page at @sector of the mirror, and sleeps until it ends. */
 blk_status_t cmk_leg_page_io(const struct target_leg *leg, blk_opf_t opf, sector_t sector,
 			     struct page *page, u32 bytes);
+/* The same for a bio on the stack, which it releases, and for a discard. */
+blk_status_t cmk_leg_bio_wait(const struct target_leg *leg, struct bio *bio, sector_t sector);
+blk_status_t cmk_leg_discard(const struct target_leg *leg, sector_t sector, u32 count);
 /* Those of io->failed_legs whose status @matches. */
 unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(blk_status_t));
 /* Those that have only declined REQ_NOWAIT, and are to get the I/O again without it. */
@@ -422,6 +470,11 @@ static inline bool target_may_requeue(const struct target *target)
 	return target->suspend == SUSPEND_NOFLUSH && dm_noflush_suspending(target->ti);
 }
 
+static inline bool cmk_discard_is_refusal(blk_status_t status)
+{
+	return status == BLK_STS_NOTSUPP || status == BLK_STS_TARGET;
+}
+
 static inline blk_status_t verdict_status(enum verdict verdict)
 {
 	if (verdict == IO_DECLINE)
@@ -433,8 +486,8 @@ static inline void target_io_end(struct target_io *io, blk_status_t status)
 {
 	if (io->buffer)
 		cmk_buffer_release(io);
-	if (unlikely(io->is_started_discard))
-		cmk_discard_leave(io->target);
+	if (unlikely(io->started_sect))
+		cmk_discard_leave(io);
 	cmk_throttle_leave(&io->target->throttle, io->bucket);
 	if (unlikely(io->is_from_server) && status == BLK_STS_IOERR)
 		status = BLK_STS_TRANSPORT;

@@ -44,19 +44,35 @@ u32 cmk_leg_complete(struct bio *clone)
 	return leg_nr;
 }
 
+blk_status_t cmk_leg_bio_wait(const struct target_leg *leg, struct bio *bio, sector_t sector)
+{
+	int r;
+
+	bio->bi_iter.bi_sector = leg->offset + sector;
+	r = submit_bio_wait(bio);
+	bio_uninit(bio);
+	return errno_to_blk_status(r);
+}
+
+/* blkdev_issue_discard() allocates from a pool that the waiting discards may have emptied. */
+blk_status_t cmk_leg_discard(const struct target_leg *leg, sector_t sector, u32 count)
+{
+	struct bio bio;
+
+	bio_init(&bio, leg->dev->bdev, NULL, 0, REQ_OP_DISCARD);
+	bio.bi_iter.bi_size = to_bytes(count);
+	return cmk_leg_bio_wait(leg, &bio, sector);
+}
+
 blk_status_t cmk_leg_page_io(const struct target_leg *leg, blk_opf_t opf, sector_t sector,
 			     struct page *page, u32 bytes)
 {
 	struct bio_vec vec;
 	struct bio bio;
-	int r;
 
 	bio_init(&bio, leg->dev->bdev, &vec, 1, opf);
-	bio.bi_iter.bi_sector = leg->offset + sector;
 	__bio_add_page(&bio, page, bytes, 0);
-	r = submit_bio_wait(&bio);
-	bio_uninit(&bio);
-	return errno_to_blk_status(r);
+	return cmk_leg_bio_wait(leg, &bio, sector);
 }
 
 unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(blk_status_t))
@@ -139,7 +155,7 @@ void cmk_legs_note_states(struct target *target)
 		/* The outage may have caused them. A later read finds the real ones again. */
 		leg->bad_count = 0;
 		leg->has_lost_range = false;
-		WRITE_ONCE(leg->discard_unit, 0);
+		cmk_effects_forget(leg);
 		cmk_latency_reset(&leg->latency);
 		cmk_latency_reset(&leg->write_latency);
 		WRITE_ONCE(leg->state, LEG_OK);

@@ -93,7 +93,7 @@ static void write_end(struct bio *clone)
 	if (likely(!io->failed_legs && bio_op(io->bio) == REQ_OP_WRITE))
 		cmk_latency_write_end(io);
 	if (unlikely(bio_op(io->bio) == REQ_OP_DISCARD))
-		cmk_queue_add(io, &io->target->discarded);
+		cmk_discard_end(io);
 	else if (unlikely(io->failed_legs) &&
 		 (bio_op(io->bio) == REQ_OP_WRITE_ZEROES ||
 		  legs_rejecting_buffer(io) || cmk_legs_would_block(io)))
@@ -110,6 +110,10 @@ static void legs_write(struct target_io *io, u32 legs)
 	legs &= cmk_writable(io->target->log);
 	io->reached_legs |= legs;
 	io->sent_jiffies = jiffies;
+	if (unlikely(io->plan == PLAN_MATCH)) {
+		cmk_queue_add(io, &io->target->discarded);
+		return;
+	}
 	atomic_set(&io->pending, (int)hweight32(legs));
 	if (unlikely(!legs))
 		cmk_write_finish(io);

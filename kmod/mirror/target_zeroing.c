@@ -2,174 +2,187 @@
 /*
  * target_zeroing.c - reads a discarded range back from a leg, and zeroes the data that it has kept.
  *
- * Write-zeroes is no substitute, because many thin arrays allocate its range. Data that a leg has
- * kept takes space already.
- *
- * Reading all of it would make mkfs as slow as a scrub, and no queue limit says whether a device
- * zeroes what it discards. So each leg is tested once for its unit: the smallest aligned discard
- * that erases data. Whole units are then only sampled. A unit is at most 1 MiB, because LVM aligns
- * the segments of a leg no further, and a discard falls apart at their boundaries.
+ * Write-zeroes is no substitute, because many thin arrays allocate its range.
  *
  * All this happens inside a discard in flight, whose dirty bits are set and which no copy overlaps.
+ * It never waits for memory: the bios are on the stack, and one page is enough to go on.
  */
-#include <linux/moduleparam.h>
-#include <linux/sizes.h>
-
 #include "compat/gfp.h"
 #include "mirror/target.h"
 
-#define UNIT_SECT_MAX	(SZ_1M >> SECTOR_SHIFT)
-#define SAMPLED_SECT_MIN (SZ_128K >> SECTOR_SHIFT)	/* less is read as fast as two samples */
+#define PART_SECT_MAX	(BIO_MAX_VECS * PAGE_SECTORS)
 
-static bool zero_discards = true;
-module_param(zero_discards, bool, 0644);
-MODULE_PARM_DESC(zero_discards, "Zero the data that a leg keeps after a discard");
+/* Only the work of the queue `discarded` uses it. */
+struct zeroing {
+	struct page *page[BIO_MAX_VECS];	/* the first is permanent */
+	struct bio_vec vec[BIO_MAX_VECS];
+};
 
-/* ---- the test of a leg ---- */
-
-/* Do the first and the last page of the range read as zeros? */
-static bool ends_are_zero(const struct target_leg *leg, sector_t start, sector_t end,
-			  struct page *page)
+int cmk_zeroing_init(struct target *target)
 {
-	const sector_t ends[] = { start, end - PAGE_SECTORS };
+	target->zeroing = kzalloc(sizeof(*target->zeroing), GFP_KERNEL);
+	if (target->zeroing)
+		target->zeroing->page[0] = alloc_page(GFP_KERNEL);
+	return target->zeroing && target->zeroing->page[0] ? 0 : -ENOMEM;
+}
+
+void cmk_zeroing_exit(struct target *target)
+{
+	if (target->zeroing && target->zeroing->page[0])
+		__free_page(target->zeroing->page[0]);
+	kfree(target->zeroing);
+}
+
+/* ---- parts of a range ---- */
+
+/* Gets as many free pages for @count sectors as there are. Returns the sectors that they hold. */
+static u32 pages_get(struct zeroing *zeroing, sector_t count)
+{
 	u32 i;
 
-	for (i = 0; i < ARRAY_SIZE(ends); i++)
-		if (cmk_leg_page_io(leg, REQ_OP_READ, ends[i], page, PAGE_SIZE) ||
-		    memchr_inv(page_address(page), 0, PAGE_SIZE))
-			return false;
-	return true;
-}
-
-/* Leaves data in the UNIT_SECT_MAX sectors at @start if there is no unit. 0 after an error. */
-static u32 unit_find(const struct target_leg *leg, sector_t start, struct page *page)
-{
-	const blk_opf_t write = REQ_OP_WRITE | REQ_SYNC;
-	u32 unit;
-
-	for (unit = PAGE_SECTORS; unit <= UNIT_SECT_MAX; unit *= 2) {
-		memset(page_address(page), 0xa5, PAGE_SIZE);
-		if (cmk_leg_page_io(leg, write, start, page, PAGE_SIZE) ||
-		    cmk_leg_page_io(leg, write, start + unit - PAGE_SECTORS, page, PAGE_SIZE))
-			return 0;
-		/* A device may refuse a small discard, and take a larger one. */
-		blkdev_issue_discard(leg->dev->bdev, leg->offset + start, unit, GFP_NOIO);
-		if (ends_are_zero(leg, start, start + unit, page))
-			return unit;
+	count = min_t(sector_t, count, PART_SECT_MAX);
+	for (i = 1; i * PAGE_SECTORS < count; i++) {
+		zeroing->page[i] = alloc_page(CMK_GFP_NOWAIT | __GFP_NOMEMALLOC);
+		if (!zeroing->page[i])
+			return i * PAGE_SECTORS;
 	}
-	return DISCARD_UNIT_NONE;
+	return count;
 }
 
-static bool is_unit(u32 unit)
+static void pages_put(struct zeroing *zeroing, u32 count)
 {
-	return unit && unit != DISCARD_UNIT_NONE;
-}
-
-/* Tests the leg if that is due, and if the discarded range has room for it. */
-static u32 unit_of(struct target *target, struct target_leg *leg, sector_t start, sector_t end)
-{
-	sector_t aligned = round_up(start, UNIT_SECT_MAX);
-	u32 unit = READ_ONCE(leg->discard_unit);
-
-	if (unit || aligned + UNIT_SECT_MAX > end)
-		return unit;
-	unit = unit_find(leg, aligned, target->discard_page);
-	WRITE_ONCE(leg->discard_unit, unit);
-	if (unit == DISCARD_UNIT_NONE)
-		DMINFO("%s: leg %s keeps discarded data, so discards will be slow",
-		       dm_table_device_name(target->ti->table), leg->dev->name);
-	return unit;
-}
-
-bool cmk_zeroing_is_quick(const struct target *target, unsigned long legs)
-{
-	unsigned long nr;
-
-	for_each_set_bit(nr, &legs, target->leg_count)
-		if (!is_unit(READ_ONCE(target->leg[nr].discard_unit)))
-			return !READ_ONCE(zero_discards);
-	return true;
-}
-
-/* ---- zeroing ---- */
-
-/* A read from @start towards @end, into @first and as many free pages as there are. */
-static struct bio *read_alloc(const struct target_leg *leg, sector_t start, sector_t end,
-			      struct page *first)
-{
-	u32 bytes = to_bytes(min_t(sector_t, end - start, BIO_MAX_VECS * PAGE_SECTORS));
-	struct bio *bio = bio_alloc(leg->dev->bdev, PFN_UP(bytes), REQ_OP_READ, GFP_NOIO);
-	struct page *page = first;
-
-	bio->bi_iter.bi_sector = leg->offset + start;
-	while (page) {
-		__bio_add_page(bio, page, min_t(u32, bytes - bio->bi_iter.bi_size, PAGE_SIZE), 0);
-		page = bio->bi_iter.bi_size < bytes ?
-			alloc_page(CMK_GFP_NOWAIT | __GFP_NOMEMALLOC) : NULL;
-	}
-	return bio;
-}
-
-/* Advances @start. What is unreadable gets written, which repairs it or shows a failed leg. */
-static blk_status_t part_zero(const struct target_leg *leg, sector_t *start, sector_t end,
-			      struct page *first)
-{
-	struct bio *read = read_alloc(leg, *start, end, first), *write = NULL;
-	bool is_unreadable = submit_bio_wait(read);
-	struct blk_plug plug;
-	int r = 0;
 	u32 i;
 
-	blk_start_plug(&plug);
-	for (i = 0; i < read->bi_vcnt; i++) {
-		const struct bio_vec *vec = &read->bi_io_vec[i];
-
-		if (is_unreadable || memchr_inv(page_address(vec->bv_page), 0, vec->bv_len)) {
-			write = blk_next_bio(write, leg->dev->bdev, 1, REQ_OP_WRITE | REQ_SYNC,
-					     GFP_NOIO);
-			write->bi_iter.bi_sector = leg->offset + *start;
-			__bio_add_page(write, ZERO_PAGE(0), vec->bv_len, 0);
-		}
-		*start += to_sector(vec->bv_len);
-		if (vec->bv_page != first)
-			__free_page(vec->bv_page);
-	}
-	bio_put(read);
-	if (write) {
-		r = submit_bio_wait(write);
-		bio_put(write);
-	}
-	blk_finish_plug(&plug);
-	return errno_to_blk_status(r);
+	for (i = 1; i * PAGE_SECTORS < count; i++)
+		__free_page(zeroing->page[i]);
+	cond_resched();
 }
 
-static blk_status_t range_zero(const struct target_leg *leg, sector_t start, sector_t end,
-			       struct page *page)
+static u32 page_bytes(struct sector_range part, u32 page_nr)
 {
+	return to_bytes(min_t(u32, part.count - page_nr * PAGE_SECTORS, PAGE_SECTORS));
+}
+
+static u32 part_pages(struct sector_range part)
+{
+	return DIV_ROUND_UP(part.count, PAGE_SECTORS);
+}
+
+/* Writes copies of @source. Without one, it reads into the pages. */
+static blk_status_t part_io(struct zeroing *zeroing, const struct target_leg *leg,
+			    struct sector_range part, struct page *source)
+{
+	struct bio bio;
+	u32 i;
+
+	bio_init(&bio, leg->dev->bdev, zeroing->vec, BIO_MAX_VECS,
+		 source ? REQ_OP_WRITE | REQ_SYNC : REQ_OP_READ);
+	for (i = 0; i < part_pages(part); i++)
+		__bio_add_page(&bio, source ?: zeroing->page[i], page_bytes(part, i), 0);
+	return cmk_leg_bio_wait(leg, &bio, part.start);
+}
+
+/* Sets a bit for each page that has data, or for all if the part is unreadable. */
+static bool data_find(struct zeroing *zeroing, const struct target_leg *leg,
+		      struct sector_range part, unsigned long *data)
+{
+	bool is_read = !part_io(zeroing, leg, part, NULL);
+	u32 i;
+
+	bitmap_zero(data, BIO_MAX_VECS);
+	for (i = 0; i < part_pages(part); i++)
+		if (!is_read || memchr_inv(page_address(zeroing->page[i]), 0, page_bytes(part, i)))
+			__set_bit(i, data);
+	return is_read;
+}
+
+/* What is unreadable gets written, which repairs it or shows a failed leg. */
+static blk_status_t part_zero(struct zeroing *zeroing, const struct target_leg *leg,
+			      struct sector_range part, const unsigned long *spared)
+{
+	DECLARE_BITMAP(data, BIO_MAX_VECS);
 	blk_status_t status = BLK_STS_OK;
+	unsigned int lo, hi;
 
-	while (!status && start < end) {
-		status = part_zero(leg, &start, end, page);
-		cond_resched();
+	data_find(zeroing, leg, part, data);
+	bitmap_andnot(data, data, spared, BIO_MAX_VECS);
+	for_each_set_bitrange(lo, hi, data, BIO_MAX_VECS) {
+		u32 first = lo * PAGE_SECTORS, end = min_t(u32, hi * PAGE_SECTORS, part.count);
+		struct sector_range run = { part.start + first, end - first };
+
+		status = status ?: part_io(zeroing, leg, run, ZERO_PAGE(0));
 	}
 	return status;
 }
 
-blk_status_t cmk_zeroing_run(struct target_io *io, struct target_leg *leg, bool was_refused)
-{
-	sector_t start = target_io_sector(io), end = start + bio_sectors(io->bio), lo, hi;
-	struct page *page = io->target->discard_page;
-	u32 unit;
+/* ---- ranges ---- */
 
-	if (!READ_ONCE(zero_discards))
-		return BLK_STS_OK;
-	unit = was_refused ? 0 : unit_of(io->target, leg, start, end);
-	if (!is_unit(unit))
-		return range_zero(leg, start, end, page);
-	lo = round_up(start, unit);
-	hi = round_down(end, unit);
-	/* The samples notice a PV that is unlike the tested one. */
-	if (hi < lo + SAMPLED_SECT_MIN || !ends_are_zero(leg, lo, hi, page))
-		return range_zero(leg, start, end, page);
-	return range_zero(leg, start, lo, page) ?: range_zero(leg, hi, end, page);
+void cmk_zeroing_run(struct target_io *io, unsigned long legs, const struct target_leg *model,
+		     sector_t start, sector_t end)
+{
+	struct zeroing *zeroing = io->target->zeroing;
+
+	while (start < end && legs & ~io->failed_legs) {
+		struct sector_range part = { start, pages_get(zeroing, end - start) };
+		unsigned long left = legs & ~io->failed_legs, nr;
+		DECLARE_BITMAP(spared, BIO_MAX_VECS);
+
+		if (!model || !data_find(zeroing, model, part, spared))
+			bitmap_zero(spared, BIO_MAX_VECS);
+		else if (bitmap_full(spared, part_pages(part)))
+			left = 0;
+		else
+			left &= ~BIT(model - io->target->leg);
+		for_each_set_bit(nr, &left, TARGET_LEGS_MAX) {
+			io->status[nr] = part_zero(zeroing, &io->target->leg[nr], part, spared);
+			__assign_bit(nr, &io->failed_legs, io->status[nr] != BLK_STS_OK);
+		}
+		pages_put(zeroing, part.count);
+		start += part.count;
+	}
+}
+
+blk_status_t cmk_marker_write(struct target *target, const struct target_leg *leg, sector_t start,
+			      sector_t end)
+{
+	struct page *page = target->zeroing->page[0];
+	blk_status_t status = BLK_STS_OK;
+
+	memset(page_address(page), DISCARD_MARKER, PAGE_SIZE);
+	for (; !status && start < end; start += PART_SECT_MAX) {
+		struct sector_range part = { start, min_t(sector_t, end - start, PART_SECT_MAX) };
+
+		status = part_io(target->zeroing, leg, part, page);
+	}
+	return status;
+}
+
+static enum discard_effect sector_effect(const void *data)
+{
+	if (!memchr_inv(data, 0, SECTOR_SIZE))
+		return DISCARD_ZEROES;
+	return memchr_inv(data, DISCARD_MARKER, SECTOR_SIZE) ? DISCARD_GARBLES : DISCARD_KEEPS;
+}
+
+enum discard_effect cmk_marker_check(struct target *target, const struct target_leg *leg,
+				     sector_t start, sector_t end)
+{
+	struct zeroing *zeroing = target->zeroing;
+	unsigned long seen = 0;
+
+	while (start < end && !(seen & BIT(DISCARD_UNEVEN))) {
+		struct sector_range part = { start, pages_get(zeroing, end - start) };
+		u32 i;
+
+		if (part_io(zeroing, leg, part, NULL))
+			seen = BIT(DISCARD_UNEVEN);
+		for (i = 0; i < part.count && !(seen & BIT(DISCARD_UNEVEN)); i++)
+			seen |= BIT(sector_effect(page_address(zeroing->page[i / PAGE_SECTORS]) +
+						  to_bytes(i % PAGE_SECTORS)));
+		pages_put(zeroing, part.count);
+		start += part.count;
+	}
+	if (seen & BIT(DISCARD_GARBLES))
+		return DISCARD_GARBLES;
+	return hweight_long(seen) == 1 ? __ffs(seen) : DISCARD_UNEVEN;
 }

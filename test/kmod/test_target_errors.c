@@ -199,7 +199,7 @@ static void test_rejected_discard(struct kt *kt, int error)
 	const char *const discard[] = { "blkdiscard", "-f", "-o448k", "-l64k", MIRROR, NULL };
 
 	OK(kt_write(kt, 7, 'd'), "some data");
-	IS_INT(kt_cover_reject(kt, "LEG1", 'w', error, PAGE_SECT), 0, "a leg rejects discards: %s",
+	IS_INT(kt_cover_reject(kt, "LEG1", 'd', error, 0), 0, "a leg rejects discards: %s",
 	       strerror(error));
 	OK(!kt_wait(kt, kt_run(discard), LONG_MS) && is_healthy(kt), "it stays in use");
 	IS_INT(kt_byte(kt_dev("LEG1"), 7), 0, "and has got zeros instead");

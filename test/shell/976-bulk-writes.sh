@@ -11,9 +11,11 @@ mount -o remount,size=2G "$RIG_DIR/mem"
 # The limit is 2,048, and four more each second while nothing ends.
 is_throttled() { (($1 > 0 && $1 < 4000)) || die "$1 writes were pending"; }
 writes_pending() { on 1 "cat $counts" | awk '$2 >= 2048 { print $2 }' | grep .; }
+read_mib() { on 1 'cat /sys/block/ubd?/stat' | awk '{ n += $3 } END { print int(n / 2048) }'; }
 
 mirror data 8G --nosync
 counts=/sys/block/$(basename "$(on 1 realpath /dev/vg/data)")/inflight
+read=$(read_mib) began=$SECONDS
 is_throttled "$(on 1 "most=0
 	blkdiscard -f /dev/vg/data >&2 &
 	while kill -0 \$! 2> /dev/null; do
@@ -22,6 +24,9 @@ is_throttled "$(on 1 "most=0
 		sleep 0.05
 	done
 	wait \$! && echo \$most")"
+read=$(($(read_mib) - read))
+echo "the discard took $((SECONDS - began)) s, and read $read MiB"
+((read < 64)) || die "the discard was read back"
 
 echo "an online change during a discard"
 bg 1 discard 'until [ -e /run/stop ]; do blkdiscard -f /dev/vg/data || exit; done'

@@ -3,9 +3,9 @@
  * reject.c - a linear target that fails bios with a chosen error; the kernel's test targets give
  * only EIO. Bios of up to SECTORS pass, and so do those of the other direction.
  *
- *	reject DEVICE OFFSET r|w|m ERRNO SECTORS
+ *	reject DEVICE OFFSET r|w|m|d ERRNO SECTORS
  *
- * m stands for the writes whose buffer does not begin at a page.
+ * m stands for the writes whose buffer does not begin at a page, and d for discards.
  * The table is refused if the kernel has no block status for ERRNO.
  *
  * After the message "bad SECTOR", all reads of that sector fail until it is written. Debian's
@@ -19,7 +19,7 @@
 struct reject {
 	struct dm_dev *dev;
 	u32 offset, passing_sect;
-	bool is_write, passes_aligned;
+	bool is_write, passes_aligned, passes_data;
 	blk_status_t status;
 	unsigned long *bad;	/* one bit per sector */
 };
@@ -34,6 +34,7 @@ static int reject_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		return -EINVAL;
 	parsed.is_write = *argv[2] != 'r';
 	parsed.passes_aligned = *argv[2] == 'm';
+	parsed.passes_data = *argv[2] == 'd';
 	parsed.status = errno_to_blk_status(-error);
 	if (blk_status_to_errno(parsed.status) != -error)
 		return -EOPNOTSUPP;
@@ -75,6 +76,7 @@ static bool is_rejected(const struct reject *reject, struct bio *bio, sector_t s
 		return true;
 	return op_is_write(bio_op(bio)) == reject->is_write &&
 	       bio_sectors(bio) > reject->passing_sect &&
+	       (!reject->passes_data || bio_op(bio) == REQ_OP_DISCARD) &&
 	       (!reject->passes_aligned || (bio_has_data(bio) && bio_offset(bio)));
 }
 
