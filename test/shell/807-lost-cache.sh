@@ -45,13 +45,15 @@ region_cools() {
 	bg_wait "hot-$1"
 }
 
-arrays_vg a b
+arrays_vg a b c
 # The target "error" would not do: it claims no cache, so it gets no flush.
 on 2 dmsetup create flush-error --table "0 $array_sectors flakey /dev/ubdb 0 0 3600 1 error_writes"
-for lv in late leaves sibling metadata idle; do
+for lv in late leaves sibling neighbor metadata idle; do
 	on 1 lvcreate -qqy -m1 -L 8M -n $lv vg /dev/mapper/{a,b}
 	wait_sync vg/$lv
 done
+on 1 lvcreate -qqy -m1 --mirrorlog disk -L 8M -n one_log vg /dev/mapper/{a,b,c}
+wait_sync vg/one_log
 
 late_error() {
 	flush_begin sync /dev/vg/late
@@ -83,6 +85,8 @@ echo "== the same while the writer deactivates"
 writer_leaves
 echo "== the flush of another mirror"
 other_flush sibling sync /dev/vg/late
+echo "== the flush of a mirror with a single log"
+other_flush neighbor sync /dev/vg/one_log
 echo "== the flush of the metadata"
 other_flush metadata vgchange -qq --addtag flushed vg
 has 'vg-late .* has failed' < "$RIG_DIR/log/syslog-1"
