@@ -408,7 +408,7 @@ bool vg_name_is_too_long(const struct vg_lv *lv, const char *name)
 
 bool vg_lv_is_ours(const struct vg_lv *lv)
 {
-	if (lv->is_former_mirror || lv->is_store)
+	if (lv->is_former_mirror || lv->skips_refresh || lv->is_store)
 		return true;
 	if (lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv))
 		return lv->is_asked_shared || (lv->is_mirror && lv->is_asked_exclusive) ||

@@ -36,6 +36,7 @@ struct vg_lv {
 	bool is_linear; /* or striped */
 	bool is_moving, is_moving_plain; /* by pvmove; and a mirror only for that time */
 	bool is_former_mirror; /* lib/activate/former_mirror.h; set only for -an and lvremove */
+	bool skips_refresh; /* a linear LV under a private name; set only for --refresh */
 	bool is_active_here;
 	bool skips_activation; /* -k y */
 	bool has_stale_skip; /* the same flag, but set by clvmd for a stale leg */

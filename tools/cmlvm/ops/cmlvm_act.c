@@ -295,7 +295,7 @@ static int wiped_restore(const struct vg_lv *lv, const struct opts *opts)
 
 int act_refresh(const struct vg_lv *lv, const struct opts *opts)
 {
-	if (is_dry_run(lv, opts))
+	if (lv->skips_refresh || is_dry_run(lv, opts))
 		return STOCK_OK;
 	if (is_wiped(lv))
 		return wiped_restore(lv, opts);

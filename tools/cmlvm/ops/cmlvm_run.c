@@ -64,21 +64,38 @@ static void stale_skip_clear(const struct vg_lv *lv)
 
 static void plain_activations_prepare(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	const char *mode = opts_has(opts, "test") ? NULL : opts_value(opts, "activate");
+	enum opt_activation activation;
 
-	for (size_t i = 0; mode && strchr(mode, 'y') && i < lvs->count; i++) {
+	if (opts_has(opts, "test") || !opts_has(opts, "activate") ||
+	    opts_activation(opts_value(opts, "activate"), &activation) ||
+	    opt_activation_is_off(activation))
+		return;
+	for (size_t i = 0; i < lvs->count; i++) {
 		const struct vg_lv *lv = &lvs->lv[i];
 		struct cm_errmsg err;
 
 		if (lv->lock != VG_LOCK_DLM || vg_lv_is_ours(lv))
 			continue;
-		/* clvmd does not see plain LVM activate an LV that another command has joined. */
-		temporary_lease_break(lv->dm_uuid);
-		if (private_device_publish(lv->dm_uuid, &err))
-			fprintf(stderr, "  WARNING: %s/%s: %s.\n", lv->vg, lv->lv, err.text);
 		if (lv->has_stale_skip)
 			stale_skip_clear(lv);
+		else if (act_is_skipped(lv, activation, opts))
+			continue;
+		/* clvmd does not see plain LVM activate an LV that another command has joined. */
+		temporary_lease_break(lv->dm_uuid);
+		if (temporary_mark_set(lv->dm_uuid, TEMPORARY_NO, &err) ||
+		    private_device_publish(lv->dm_uuid, &err))
+			fprintf(stderr, "  WARNING: %s/%s: %s.\n", lv->vg, lv->lv, err.text);
 	}
+}
+
+/* Plain LVM would rename the device, which its command then removes under its new user. */
+static void private_refreshes_mark(const struct opts *opts, struct vg_lvs *lvs)
+{
+	if (!opts_has(opts, "refresh") || opts_has_any(opts, "activate " OPTS_LV_PROPERTIES))
+		return;
+	for (struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++)
+		lv->skips_refresh = lv->lock == VG_LOCK_DLM && !vg_lv_is_ours(lv) &&
+				    private_devices_exist(lv->dm_uuid);
 }
 
 /* Can plain LVM be asked to lock @lv here, while a command of another node has activated it? */
@@ -162,6 +179,7 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 		return LOOK_AGAIN;
 	}
 	former_mirrors_mark(argv[0], opts, &lvs);
+	private_refreshes_mark(opts, &lvs);
 	partial_pvs_restore(&lvs, opts);
 	plain_activations_prepare(&lvs, opts);
 	if (is_refused(command, &lvs, opts)) {

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "lib/activate/private_devices.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
@@ -37,12 +38,18 @@ static bool wants_shared(const struct origin *origin, enum opt_activation activa
 	       (!access(MODULE_DIR, F_OK) || change_is_live(&origin->lv));
 }
 
+static bool is_active_for_user(const struct vg_lv *lv)
+{
+	return lv->is_active_here && !private_devices_exist(lv->dm_uuid);
+}
+
 /* Only an explicit -aey of a mirror takes it from the other nodes. */
 static int activate_exclusive(const struct vg_lv *lv, enum opt_activation activation,
 			      const struct opts *opts)
 {
 	if (activation == OPT_ACT_AUTO)
-		return lv->is_active_here ? STOCK_OK : act_exclusive(lv, CLVMD_LOCAL_AUTO, opts);
+		return is_active_for_user(lv) ? STOCK_OK :
+						act_exclusive(lv, CLVMD_LOCAL_AUTO, opts);
 	if (activation == OPT_ACT_EXCLUSIVE && lv->is_mirror)
 		return act_change(lv, activation, opts);
 	return act_exclusive(lv, CLVMD_LOCAL, opts);
@@ -94,8 +101,9 @@ int snapshot_activation_change(const struct vg_lv *lv, enum opt_activation activ
 	if (!vg_lv_is_origin_or_snapshot(lv))
 		return act_change(lv, activation, opts);
 	if (lv->is_snapshot &&
-	    (!act_is_named(opts, lv) || (!is_off && activation != OPT_ACT_EXCLUSIVE &&
-					 vg_lv_mode_here(lv) == VG_LV_CLUSTERED)))
+	    (!act_is_named(opts, lv) ||
+	     (!is_off && activation != OPT_ACT_EXCLUSIVE && is_active_for_user(lv) &&
+	      vg_lv_mode_here(lv) == VG_LV_CLUSTERED)))
 		return STOCK_OK;
 	if (lv->is_snapshot && !is_confirmed(lv, opts))
 		return STOCK_FAILED;
