@@ -123,3 +123,14 @@ enum temporary_mark temporary_mark_get(const char *dm_uuid)
 	return stat(path_of(dm_uuid, "temporary").text, &st) ? TEMPORARY_NO :
 							       (enum temporary_mark)st.st_size;
 }
+
+/* A user's activation breaks the lease before it removes the mark, so this needs no lock. */
+void temporary_adopt(const char *dm_uuid)
+{
+	struct cm_errmsg ignored;
+
+	if (temporary_is_leased(dm_uuid) && !temporary_mark_get(dm_uuid) &&
+	    !temporary_mark_set(dm_uuid, TEMPORARY_WAS_DOWN, &ignored) &&
+	    access(path_of(dm_uuid, "lease").text, F_OK))
+		(void)temporary_mark_set(dm_uuid, TEMPORARY_NO, &ignored);
+}

@@ -14,7 +14,7 @@
 #include "base/err.h"
 
 #define TEMPORARY_OWN "temporary"	/* the own= of clvmd's requests */
-/* Under private names too, but only the command that asks for these can end them. */
+/* Under private names too, but clvmd ends these only after temporary_adopt(). */
 #define TEMPORARY_OWN_COMMAND "command"
 #define TEMPORARY_OWN_COMMAND_EXCLUSIVE "command-exclusive"
 #define HEALING_LIST "healing"	/* in CM_RUN_DIR: a line VG/LV for each that may be healed */
@@ -37,6 +37,8 @@ int temporary_lease(const char *dm_uuid);
 /* Closes it. False if a user's activation has broken it meanwhile. */
 bool temporary_lease_end(int lease);
 void temporary_lease_break(const char *dm_uuid);
+/* Has clvmd end the leased activation of a command, should that leave it active. */
+void temporary_adopt(const char *dm_uuid);
 
 /* ---- for clvmd ---- */
 

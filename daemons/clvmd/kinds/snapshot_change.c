@@ -15,7 +15,6 @@
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/activate/activate.h"
-#include "lib/daemon/temporary.h"
 #include "lib/format/snap_wire.h"
 #include "lib/mirror/vg_policy.h"
 
@@ -367,22 +366,9 @@ static bool is_parked(struct transaction *t, struct cm_errmsg *state)
 	return change.data == DATA_SUSPENDED && data_ops->is_parked(t, state);
 }
 
-/* Without a record, nothing would end the activation that the monitor made for a merge. */
-static void plain_stop(struct transaction *t)
-{
-	struct cm_errmsg err;
-
-	dmdev_udev_wait(&t->cookie);
-	if (dmdev_remove(t->w->dm_uuid, REMOVE_RETRY_MS, &t->cookie, &err) ||
-	    work_unlock(&t->record, true, &err))
-		work_say("log %s/%s stays active: %s", t->w->vg, t->w->lv, err.text);
-}
-
 /* A plain LV loses its record in data_ops->finish(), and a mirror's reload waits for that. */
 static int unstacked_finish(struct transaction *t, struct cm_errmsg *err)
 {
-	bool ends = t->w->mir->is_plain && temporary_mark_get(t->w->dm_uuid) &&
-		    !temporary_is_leased(t->w->dm_uuid);
 	int r = layer_discard(t, err);
 
 	if (!r && t->w->mir->is_plain)
@@ -391,8 +377,6 @@ static int unstacked_finish(struct transaction *t, struct cm_errmsg *err)
 		r = data_ops->finish(t, err);
 	if (!r)
 		r = origin_end(t, true, err);
-	if (!r && ends)
-		plain_stop(t);
 	return r;
 }
 

@@ -11,7 +11,7 @@
  *
  *	checkpoint-seen VG_UUID CHECKPOINT	checkpoint_peers.c
  *	confirm-off NODEID	work_confirm.c
- *	heal-yield VG		heal_pause.c
+ *	heal-yield VG [DM_UUID]	heal_pause.c
  *	late-writes VG PV_UUID	late_writes.c
  *	leg-change DM_UUID ACTION	work_leg_change.c
  *	lv-open DM_UUID		snapshot_kind.c

@@ -116,7 +116,8 @@ void rule_healing(struct plan *plan)
 	uint32_t count = 0;
 
 	dm_list_iterate_items(lv, &model->lvs) {
-		count += lv->is_temporary && lv_may_have_devices(lv) && !is_held_open(lv);
+		count += lv->is_temporary && lv_may_have_devices(lv) && !is_held_open(lv) &&
+			 !lv->record.move;
 		if (*lv->record.origin)
 			store_plan(plan, lv);
 	}

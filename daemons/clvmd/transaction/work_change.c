@@ -30,18 +30,21 @@
 #include "lib/activate/autoact.h"
 #include "lib/activate/data_device.h"
 #include "lib/activate/private_devices.h"
+#include "lib/daemon/temporary.h"
 #include "lib/device/private_name.h"
 #include "lib/locking/lvmlockd.h"
 
 #define LOCK_WAIT_S	3600u	/* a dead node may be fenced by hand */
 #define SCAN_LOCK_WAIT_S 10u
 #define OWN_DISKS_TRIES	3u	/* then any disk */
+#define REMOVE_RETRY_MS	3000u
 #define SYNC_FOR_MS	2000u	/* less than a node needs to be found dead */
 
 static struct {
 	const struct lv_kind *kind;
 	struct transaction t;
 	bool is_active;
+	bool was_temporary;		/* its mark goes with the record of a plain LV */
 	bool is_read_only;		/* by lvm.conf here */
 	uint32_t by_lvm_count;		/* how often lvm has read the metadata since the suspend */
 	char vg_lock_args[128];		/* "": the VG has no locks */
@@ -187,10 +190,28 @@ static int try_resume(struct work *w, uint64_t synced_until_ms, bool by_lvm, str
 	if (change.is_read_only)
 		mir_set_read_only(w->mir);
 	private_devices_follow(w->mir);
+	change.was_temporary |= temporary_mark_get(w->dm_uuid) != TEMPORARY_NO;
 	r = change.kind->change->resume(&change.t, err);
 	if (!r)
 		fs_thaw(w->dm_uuid);
 	return r;
+}
+
+/* The command of a move may leave before its end. The monitor ends no LV without a record. */
+static void temporary_follow(const struct work *w)
+{
+	struct cm_errmsg err;
+	struct record record;
+
+	if (move_state_of(w->mir) && private_devices_exist(w->mir->top_dm_uuid))
+		temporary_adopt(w->mir->top_dm_uuid);
+	if (!change.was_temporary || !w->mir->is_plain || !record_read(w->dm_uuid, &record) ||
+	    temporary_is_leased(w->dm_uuid) || !private_devices_exist(w->dm_uuid))
+		return;
+	dmdev_udev_wait(&change.t.cookie);
+	if (dmdev_remove(w->dm_uuid, REMOVE_RETRY_MS, &change.t.cookie, &err) ||
+	    work_unlock(&change.t.record, true, &err))
+		work_say("log %s/%s stays active: %s", w->vg, w->lv, err.text);
 }
 
 static int finish(const struct work *w, struct cm_errmsg *err)
@@ -206,6 +227,8 @@ static int finish(const struct work *w, struct cm_errmsg *err)
 	if (!r && layer && layer->update_limits(w->dm_uuid, &change.t.cookie, &why))
 		work_say("log %s/%s keeps its queue limits until the monitor retries: %s", w->vg,
 			 w->lv, why.text);
+	if (!r)
+		temporary_follow(w);
 	return r;
 }
 

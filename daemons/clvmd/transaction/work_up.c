@@ -439,7 +439,7 @@ static int lifetime_choose(const struct work *w, struct cm_errmsg *err)
 	up.old_mark = up.was_active ? temporary_mark_get(w->dm_uuid) : TEMPORARY_NO;
 	if (!is_temporary(w)) {
 		/* A command must not end what a user has activated just before. */
-		if (!is_for_command(w) || (up.was_active && !up.old_mark))
+		if (!is_for_command(w) || (up.was_active && !private_devices_exist(w->dm_uuid)))
 			temporary_lease_break(w->dm_uuid);
 		return temporary_mark_set(w->dm_uuid, TEMPORARY_NO, err);
 	}

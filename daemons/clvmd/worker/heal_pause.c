@@ -51,13 +51,36 @@ void heal_begun(void)
 	begin_fd = -1;
 }
 
+struct move_search {
+	const char *top;
+	bool is_found;
+};
+
+static void move_look(void *ctx, const struct record *record)
+{
+	struct move_search *search = ctx;
+
+	search->is_found |= record->move && record->phase != RECORD_DOWN &&
+			    !strcmp(record_top(record), search->top);
+}
+
+/* A move would lose its progress, and go on only where the LV is activated next. */
+static bool is_spared(const struct work *w, const struct record *record)
+{
+	struct move_search search = { .top = record->dm_uuid };
+
+	record_each(move_look, &search);
+	return search.is_found && strcmp(w->action, record->dm_uuid) != 0;
+}
+
 static void activation_end(void *ctx, const struct record *record)
 {
 	const struct work *w = ctx;
 	struct cm_errmsg err;
 
 	if (!strcmp(record->vg, w->words) && temporary_mark_get(record->dm_uuid) &&
-	    !temporary_is_leased(record->dm_uuid) && temporary_end(record->vg, record->lv, &err))
+	    !temporary_is_leased(record->dm_uuid) && !is_spared(w, record) &&
+	    temporary_end(record->vg, record->lv, &err))
 		work_say("log %s/%s stays active: %s", record->vg, record->lv, err.text);
 }
 

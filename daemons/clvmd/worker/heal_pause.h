@@ -15,7 +15,10 @@ bool heal_may_begin(void);
 /* Ends that wait early, for a process that lives on. */
 void heal_begun(void);
 
-/* The request "heal-yield VG": a pause, and the end of the VG's temporary activations. */
+/*
+ * The request "heal-yield VG [DM_UUID]": a pause, and the end of the VG's temporary activations.
+ * One with a move ends only if DM_UUID names it.
+ */
 extern const struct work_ops work_heal_yield_ops;
 
 #endif

@@ -3,10 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "lib/daemon/temporary.h"
 #include "lib/edit/move_edit.h"
+#include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_pvmove.h"
@@ -50,12 +52,29 @@ static int activate(struct move_job *job, const struct opts *opts)
 	return code;
 }
 
+/* The activation of a move in progress ends with this command, or else with the move. */
+static void activation_share(struct move_job *job)
+{
+	const char *top = job->mir->top_dm_uuid;
+
+	if (job->was_activated) {
+		temporary_adopt(top);
+		return;
+	}
+	job->lease = temporary_lease(top);
+	job->was_activated = temporary_mark_get(top);
+	if (!job->was_activated)
+		(void)close(job->lease);
+}
+
 int move_job_prepare(struct move_job *job, const struct opts *opts)
 {
 	/* clvmd polls in this way, and must not undo a deactivation. */
 	bool only_polls = !opts->positional_count && opts_has(opts, "background");
 	int code = only_polls ? STOCK_OK : activate(job, opts);
 
+	if (code == STOCK_OK && !only_polls && job->state == MOVE_RUNNING)
+		activation_share(job);
 	if (code != STOCK_OK || job->state != MOVE_PLANNED || !job->legs)
 		return code;
 	/* The leg that moves may be the good one. */
@@ -256,12 +275,13 @@ int move_job_abort(struct move_job *job, const struct opts *opts)
 int move_job_close(struct move_job *job, const struct opts *opts)
 {
 	bool is_unused = job->was_activated && temporary_lease_end(job->lease);
+	/* An origin and its stores move separately, under one activation. */
+	bool may_go_on = job->state == MOVE_RUNNING || opts_has(opts, "background") ||
+			 interrupts_seen();
 	int code = STOCK_OK;
 
-	if (is_unused && job->state == MOVE_RUNNING)
-		(void)printf("  %s/%s was activated on this node for the move, and stays active, "
-			     "without its usual device name.\n", job->lv.vg, job->lv.lv);
-	else if (is_unused)
+	/* A linear LV loses its mark if the move has ended while the lease lasted. */
+	if (is_unused && !(may_go_on && temporary_mark_get(job->mir->top_dm_uuid)))
 		code = join_leave(&job->lv, opts);
 	mir_free(job->mir);
 	args_free(&job->create);

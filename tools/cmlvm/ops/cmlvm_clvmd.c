@@ -142,7 +142,7 @@ static bool is_lock_conflict(int rc)
 
 /* With @awaited, the request outlasts temporary activations of that LV on other nodes. */
 static int request_run(const char *verb, const char *vg, const char *lv, const char *more,
-		       const struct vg_lv *awaited)
+		       const struct vg_lv *awaited, bool is_for_user)
 {
 	struct reply reply = { 0 };
 	struct cm_errmsg err = { "" };
@@ -159,7 +159,7 @@ static int request_run(const char *verb, const char *vg, const char *lv, const c
 	for (enum users_wait wait = USERS_LEFT; awaited && is_lock_conflict(rc);) {
 		enum users_wait before = wait;
 
-		wait = users_await_temporary(awaited, UINT32_MAX);
+		wait = users_await_temporary(awaited, UINT32_MAX, is_for_user);
 		if (wait > USERS_LEFT || (wait == USERS_NONE && before == USERS_NONE))
 			break;
 		rc = request_send(request, &reply, &err);
@@ -174,7 +174,7 @@ static int request_run(const char *verb, const char *vg, const char *lv, const c
 
 int clvmd_request(const char *verb, const char *vg, const char *lv, const char *more)
 {
-	return request_run(verb, vg, lv, more, NULL);
+	return request_run(verb, vg, lv, more, NULL, false);
 }
 
 static const char *scope_arg(enum clvmd_scope scope)
@@ -303,7 +303,7 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 	snprintf(args, sizeof(args), "%s%s%s%s%s%s%s", more[scope], access_arg[access],
 		 *dm_uuid ? " dm_uuid=" : "", dm_uuid, mode ? " activation_mode=" : "",
 		 mode ? mode : "", getenv(AUTOSTART_VARIABLE) ? " autostart=1" : "");
-	return request_run("activate", lv->vg, lv->lv, args, lv);
+	return request_run("activate", lv->vg, lv->lv, args, lv, scope < CLVMD_PRIVATE);
 }
 
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)

@@ -118,7 +118,7 @@ int exclusive_activate(const struct vg_lv *lv, enum clvmd_scope scope, const str
 	/* The deactivation would fail that node's command. A move goes on here, however. */
 	if (scope == CLVMD_ALL && !lv->is_active_here && !lv->is_moving &&
 	    clvmd_is_active(lv->vg, lv->lv))
-		(void)users_await_temporary(lv, COMMAND_WAIT_S);
+		(void)users_await_temporary(lv, COMMAND_WAIT_S, true);
 	if (scope == CLVMD_ALL && !clvmd_is_exclusive(lv->vg, lv->lv))
 		r = clvmd_request("deactivate", lv->vg, lv->lv, " scope=all own=keep");
 	/* Also if it is exclusive already: that cancels a pending rollback. */

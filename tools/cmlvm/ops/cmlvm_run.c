@@ -148,7 +148,7 @@ static bool temporaries_await(const struct vg_lvs *lvs, const struct opts *opts,
 		     !(may_probe(lvs, opts) && in_use_check(&top.lv, opts, false))) ||
 		    (top.lv.is_snapshot && origin_read(&lvs->lv[i], opts, &top)))
 			continue;
-		wait = users_await_temporary(&top.lv, LOOK_AGAIN_S);
+		wait = users_await_temporary(&top.lv, LOOK_AGAIN_S, true);
 		if (wait == USERS_LEFT || wait == USERS_LATE)
 			return true;
 	}

@@ -117,7 +117,7 @@ bool users_find_owner(const struct vg_lv *lv, const struct opts *opts, struct lv
 	return users.count == 1 && owner->nodeid;
 }
 
-enum users_wait users_await_temporary(const struct vg_lv *lv, uint32_t limit_s)
+enum users_wait users_await_temporary(const struct vg_lv *lv, uint32_t limit_s, bool takes_move)
 {
 	uint64_t end_ms = cm_clock_ms() + limit_s * 1000ULL;
 	struct cm_errmsg ignored;
@@ -134,8 +134,8 @@ enum users_wait users_await_temporary(const struct vg_lv *lv, uint32_t limit_s)
 			(void)fprintf(stderr, "  Waiting for %s, which has activated %s/%s for a "
 				      "command.\n", users.temporary.name, lv->vg, lv->lv);
 		else	/* its command may have left it to clvmd */
-			(void)cluster_request(TIMEOUT_S, NULL, NULL, &ignored, "heal-yield %s",
-					      lv->vg);
+			(void)cluster_request(TIMEOUT_S, NULL, NULL, &ignored, "heal-yield %s %s",
+					      lv->vg, takes_move ? lv->dm_uuid : "");
 		(void)poll(NULL, 0, RETRY_MS * (round < 10 ? 1 + (int)round : 10));
 	}
 	return USERS_UNKNOWN;

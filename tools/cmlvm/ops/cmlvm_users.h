@@ -26,7 +26,10 @@ enum users_wait {
 	USERS_UNKNOWN,
 };
 
-/* Waits up to @limit_s while other nodes have @lv active, and all of them only temporarily. */
-enum users_wait users_await_temporary(const struct vg_lv *lv, uint32_t limit_s);
+/*
+ * Waits up to @limit_s while other nodes have @lv active, and all of them only temporarily. With
+ * @takes_move, a move in the background gives way, because the caller will keep @lv active.
+ */
+enum users_wait users_await_temporary(const struct vg_lv *lv, uint32_t limit_s, bool takes_move);
 
 #endif
