@@ -14,12 +14,15 @@
 
 /* LVM aligns the segments of a leg no further, and a discard falls apart at their boundaries. */
 #define UNIT_SECT_MAX	(SZ_1M >> SECTOR_SHIFT)
-#define BLOCK_UNITS_MAX	32
+#define BLOCK_UNITS_MAX	64
 #define EXPIRY		(60 * HZ)
 
+/* It can be less than a page. The kernel aligns the pieces of a large discard no further. */
 static u32 granule_sect(const struct target_leg *leg)
 {
-	return max_t(u32, bdev_discard_granularity(leg->dev->bdev) >> SECTOR_SHIFT, PAGE_SECTORS);
+	struct block_device *bdev = leg->dev->bdev;
+
+	return max(bdev_discard_granularity(bdev), bdev_logical_block_size(bdev)) >> SECTOR_SHIFT;
 }
 
 /* The largest block of a discard that is suitable for a test. Its count is 0 if there is none. */
