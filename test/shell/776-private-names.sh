@@ -112,5 +112,14 @@ wait_for 120 'the end of the moves' have_moved
 wait_for 60 'the end of the activations for the moves' is_unused
 on 2 'test -b /dev/vg/guest && test -b /dev/vg/small && lvchange -aey vg/bare vg/disk'
 
-on 2 lvremove -qq -y vg
+echo "== a rollback waits for the activation that a command on another node has made"
+on 2 lvchange -an vg
+bg 2 snapshot lvcreate -qq -s -m0 -L4M -n later vg/disk
+on 2 'timeout 60 sh -c "until [ -e /dev/mapper/clvmd:vg-disk_s ]; do sleep 0.05; done"'
+on 1 lvconvert --merge vg/disk_s
+bg_wait snapshot 90
+on 1 lvchange -aey vg/disk
+wait_for 90 'the merge' fails on 1 lvs vg/disk_s
+
+on 1 lvremove -qq -y vg
 arrays_remove

@@ -32,9 +32,11 @@
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_merge_prepare.h"
 #include "tools/cmlvm/ops/cmlvm_progress.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot_set.h"
+#include "tools/cmlvm/ops/cmlvm_users.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define STATUS_TIMEOUT_S 10
@@ -338,6 +340,14 @@ int merge_flag_set(const void *ctx, const char *text, char **edited, struct cm_e
 	return r ? r : mir_edit_merge(text, lv->vg, lv->origin, lv->lv, tag, edited, err);
 }
 
+/* Waits for temporary activations on other nodes. If it returns true, @origin may have changed. */
+static bool temporary_await(const struct vg_lv *origin, const struct opts *opts)
+{
+	return !origin->is_active_here && join_is_allowed(opts) &&
+	       in_use_check(origin, opts, false) &&
+	       users_await_temporary(origin, UINT32_MAX, false) <= USERS_LEFT;
+}
+
 /* As in LVM, this only sets a flag for the next activation. */
 static int merge_inactive(const struct vg_lv *lv, const struct origin *origin,
 			  const struct opts *opts)
@@ -411,7 +421,8 @@ static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 	if (!lv->is_snapshot || !vg_lv_is_ours(lv))
 		return needs_preparation(lv, opts) ? merge_plain_origin(lv, opts) :
 						     plain_merge(lv, opts);
-	if (origin_read(lv, opts, &origin) != STOCK_OK)
+	if (origin_read(lv, opts, &origin) != STOCK_OK ||
+	    (temporary_await(&origin.lv, opts) && origin_read(lv, opts, &origin) != STOCK_OK))
 		return STOCK_FAILED;
 	if (!origin.lv.is_active_here)
 		return merge_inactive(lv, &origin, opts);
