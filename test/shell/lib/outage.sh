@@ -32,6 +32,7 @@ mark_wait() { wait_for 60 "the stale leg in the metadata" is_marked "$@"; }
 metadata_is_clean() {
 	local said
 	said=$(on "$(first_node)" lvs --noheadings -o lv_tags,vg_tags,lv_skip_activation vg 2>&1)
+	said=${said//cmirror_exempt/}	# the tag of -m0, which stays
 	[[ ${said//${outage_policy_tag-}/} != *[![:space:]]* ]] || check_say "lvs: $said"
 }
 
