@@ -21,6 +21,6 @@ void *pool_next(const void *entry);
 
 /* Visits the free entries too. */
 #define pool_for_each(type, entry, pool) \
-	for (__typeof__(type) *entry = (pool)->first; (entry); (entry) = pool_next(entry))
+	for (__typeof__(type) *(entry) = (pool)->first; (entry); (entry) = pool_next(entry))
 
 #endif
