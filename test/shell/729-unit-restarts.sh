@@ -34,13 +34,14 @@ check_active vg/data 2
 
 echo "== an upgrade stops where mirrors run without the module, unless that was chosen"
 if ! has_module 2; then
-	pid=$(on 2 cat /run/cmirrord.pid)
 	on 2 "sed -i 's/^client/# client/' /etc/cmirror/cmirror.conf"
 	said=$(fails on 2 "dpkg --force-confold -i $(deb cmirror) 2>&1")
 	has -E 'without the kernel module \(vg-data\)' <<< "$said"
 	has 'Install cmirror-dkms' <<< "$said"
 	has 'Set client = "connector"' <<< "$said"
-	on 2 "kill -0 $pid && cmp /sbin/lvm /sbin/lvm.cmirror"
+	# dpkg rolls back with the postinst of the installed package, which restarts the daemons.
+	on 2 cmp /sbin/lvm /sbin/lvm.cmirror
+	check_active vg/data 2
 	conf_set 2
 	on 2 "dpkg --force-confold -i $(deb cmirror) > /dev/null"
 	check_active vg/data 2
