@@ -39,15 +39,13 @@ void auto_wish(struct host *h, struct mirror *m)
 
 bool auto_is_over(const struct host *h, uint64_t op_id, const char *dm_uuid)
 {
-	pool_for_each(struct op, op, &h->ops) {
-		const struct mirror *m;
+	const struct op *op = op_find(h, op_id);
+	const struct mirror *m;
 
-		if (op->state == OP_FREE || op->id != op_id || op->conn)
-			continue;
-		m = host_mirror_find((struct host *)(uintptr_t)h, dm_uuid);
-		return !m || !others_want(m) || stays_down(m);
-	}
-	return false;
+	if (!op || op->conn)
+		return false;
+	m = host_mirror_find((struct host *)(uintptr_t)h, dm_uuid);
+	return !m || !others_want(m) || stays_down(m);
 }
 
 static void auto_op_ended(struct host *h, const struct op *op, int code, const char *text)

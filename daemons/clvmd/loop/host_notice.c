@@ -75,16 +75,14 @@ static void extents_receive(struct host *h, uint32_t from, uint64_t hash, const 
 
 static void device_receive(struct host *h, uint32_t from, uint64_t id, const char *entry)
 {
-	pool_for_each(struct op, op, &h->ops) {
-		struct change *c = op->change;
+	const struct op *op = op_find(h, id);
+	struct change *c = op && op->state == OP_PREPARE ? op->change : NULL;
 
-		if (op->state != OP_PREPARE || op->id != id || !c ||
-		    device_limits_add(c->limits, clu_node_name(h->clu, from), entry))
-			continue;
-		c->code = -E2BIG;
-		(void)snprintf(c->text, sizeof(c->text), "too many PVs are missing or differ "
-			       "between the nodes: compare the output of pvs on each node");
-	}
+	if (!c || device_limits_add(c->limits, clu_node_name(h->clu, from), entry))
+		return;
+	c->code = -E2BIG;
+	(void)snprintf(c->text, sizeof(c->text), "too many PVs are missing or differ "
+		       "between the nodes: compare the output of pvs on each node");
 }
 
 /* vgsplit and vgchange --uuid keep the UUID of an LV and change that of its VG. */

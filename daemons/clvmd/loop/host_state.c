@@ -116,10 +116,9 @@ bool op_is_on(const struct host *h, const char *dm_uuid)
 
 bool op_is_quiet(const struct host *h, uint64_t id)
 {
-	pool_for_each(struct op, op, &h->ops)
-		if (op->state != OP_FREE && op->id == id)
-			return op->is_quiet;
-	return false;
+	const struct op *op = op_find(h, id);
+
+	return op && op->is_quiet;
 }
 
 struct op *op_find(const struct host *h, uint64_t id)
