@@ -69,17 +69,17 @@ static void changes_free(struct changes *changes)
 
 static int changes_find(struct work *w, bool adds, struct changes *changes, struct cm_errmsg *err)
 {
-	char lv_uuid[MIR_UUID_BYTES], *text = NULL;
+	char lv_uuid[MIR_UUID_BYTES];
 	const struct mir *mir;
 	const char *name;
-	int r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
+	int r;
 
+	w->pvs = NULL;
 	changes_free(changes);
-	changes->model = r ? NULL : vg_model_parse(text, w->vg, err);
-	free(text);
-	w->pvs = changes->model ? changes->model->pvs : NULL;
-	if (!changes->model)
-		return r ?: -EBADMSG;
+	r = metadata_read_model(w->vg, &changes->model, err);
+	if (r)
+		return r;
+	w->pvs = changes->model->pvs;
 	record_lv_uuid(w->dm_uuid, lv_uuid);
 	name = mir_name_in_tree(changes->model->tree, w->vg, lv_uuid);
 	r = name ? mir_any_from_tree(changes->model->tree, w->vg, name, &changes->mir, err) : 0;

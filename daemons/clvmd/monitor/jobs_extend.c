@@ -6,7 +6,6 @@
  * off, or if the metadata shows no free extent. After any other failure it runs again, until the
  * store's server stops waiting. Sizes are absolute, so that two nodes extend a store only once.
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -72,16 +71,10 @@ static void metadata_drop(struct extension *e)
 static int metadata_load(struct extension *e, struct cm_errmsg *err)
 {
 	const struct record *record = &e->origin->record;
-	char *text = NULL;
-	int r = metadata_read(record->vg, METADATA_NO_LOCK, &text, err);
 
 	metadata_drop(e);
-	if (r)
-		return r;
-	e->vg = vg_model_parse(text, record->vg, err);
-	free(text);
-	return e->vg ? mir_any_from_tree(e->vg->tree, record->vg, record->lv, &e->mir, err) :
-		       -EBADMSG;
+	return metadata_read_model(record->vg, &e->vg, err) ?:
+	       mir_any_from_tree(e->vg->tree, record->vg, record->lv, &e->mir, err);
 }
 
 static uint64_t vg_free_sect(const struct vg_model *vg)
@@ -155,7 +148,7 @@ static int overflow(const struct model_lv *store, const char *reason, struct cm_
 		local_store_open_reserve(store->dm_uuid);
 		return 0;
 	}
-	return csnapd_overflow(CSNAPD_SOCKET, store->dm_uuid + strlen("LVM-"),
+	return csnapd_overflow(CSNAPD_SOCKET, cluster_store_id(store->dm_uuid),
 			       usage->store_sect / usage->chunk_sect, err);
 }
 

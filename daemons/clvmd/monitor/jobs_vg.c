@@ -157,6 +157,7 @@ static uint64_t inputs_hash(const struct model_lv *lv, const struct mir *mir)
 }
 
 struct listing_pass {
+	const char *text;
 	const struct job_run *run;
 	const struct dm_config_tree *tree;
 	const struct metadata_copies *copies;
@@ -216,21 +217,14 @@ static void offline_pvs_tell(const struct listing_pass *pass)
 	}
 }
 
-static bool has_missing_pv(const struct mir_src *src)
-{
-	for (const struct dm_config_node *pv = src->pvs->child; pv; pv = pv->sib)
-		if (mir_src_has_word(pv, "flags", "MISSING"))
-			return true;
-	return false;
-}
-
 /* dmeventd repairs what plain LVM runs here. Unlike a command, it passes no step of ours. */
 static uint32_t legs_untagged(const struct listing_pass *pass, const struct model_lv *lv,
 			      const struct redundancy *now)
 {
 	uint32_t had = lv ? lv->listing.legs_untagged : 0;
 
-	if (lv && lv_is_foreign(lv) && lv->listing.legs > had && has_missing_pv(&pass->src))
+	if (lv && lv_is_foreign(lv) && lv->listing.legs > had &&
+	    metadata_has_missing_pv(pass->text))
 		had = lv->listing.legs;
 	return had > now->legs && had > now->legs_wanted ? had : 0;
 }
@@ -369,6 +363,7 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	struct cm_errmsg err;
 	struct listing_pass pass = {
 		.run = run, .tree = metadata_parse(view->newest->text), .is_complete = true,
+		.text = view->newest->text,
 		.copies = &view->copies, .verified = dm_hash_create(CMQ_LOGS_MAX),
 		.offline = dm_hash_create(16), .live = dm_hash_create(16),
 		.src = { .vg_name = run->vg->name, .err = &err,

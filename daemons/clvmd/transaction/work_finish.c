@@ -72,13 +72,10 @@ static int creation_undo(const struct vg_model *model, const struct dm_config_no
 
 static int model_read(struct work *w, struct vg_model **model, struct cm_errmsg *err)
 {
-	char *text = NULL;
-	int r = metadata_read(w->vg, METADATA_NO_LOCK, &text, err);
+	int r = metadata_read_model(w->vg, model, err);
 
-	*model = r ? NULL : vg_model_parse(text, w->vg, err);
-	free(text);
-	w->pvs = *model ? (*model)->pvs : NULL;
-	return *model ? 0 : r ?: -EBADMSG;
+	w->pvs = r ? NULL : (*model)->pvs;
+	return r;
 }
 
 /* Before the discards, which reach only free extents. */

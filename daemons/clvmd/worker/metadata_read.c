@@ -219,3 +219,13 @@ int metadata_read_lv(const char *vg, const char *lv, enum metadata_source source
 	(void)close(hung_fd);
 	return r;
 }
+
+int metadata_read_model(const char *vg, struct vg_model **model, struct cm_errmsg *err)
+{
+	char *text = NULL;
+	int r = metadata_read(vg, METADATA_NO_LOCK, &text, err);
+
+	*model = r ? NULL : vg_model_parse(text, vg, err);
+	free(text);
+	return *model ? 0 : r ?: -EBADMSG;
+}

@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "base/err.h"
+#include "lib/metadata/vg_model.h"
 
 enum metadata_source {
 	METADATA_PROGRAM,	/* lvm vgcfgbackup */
@@ -24,5 +25,8 @@ int metadata_read(const char *vg, enum metadata_source source, char **text,
 /* Tries metadata_cache_get() first, so the text may lack other LVs than @lv. */
 int metadata_read_lv(const char *vg, const char *lv, enum metadata_source source, char **text,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* Reads with METADATA_NO_LOCK, and parses the text. Also -EBADMSG; *@model is NULL on failure. */
+int metadata_read_model(const char *vg, struct vg_model **model,
+			struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif
