@@ -18,14 +18,6 @@ struct option_rule {
 	const char *reason;
 };
 
-static bool deactivates(const struct opts *opts)
-{
-	enum opt_activation activation;
-
-	return !opts_activation(opts_value(opts, "activate"), &activation) &&
-	       opt_activation_is_off(activation);
-}
-
 static bool has_activate(const struct opts *opts)
 {
 	return opts_has(opts, "activate");
@@ -58,7 +50,8 @@ static const struct option_rule rules[] = {
 	{ ANY, "reportformat", ALWAYS, OPTION_SATISFIED, "cmlvm_output.h formats all messages" },
 	{ ANY, "yes force autobackup select", ALWAYS, OPTION_INTERPRETED, NULL },
 
-	{ CHANGE, "nolocking lockopt", deactivates, OPTION_SATISFIED, "no new LV lock is needed" },
+	{ CHANGE, "nolocking lockopt", opts_deactivate, OPTION_SATISFIED,
+	  "no new LV lock is needed" },
 	{ CHANGE, "nolocking lockopt", ALWAYS, OPTION_WARNED,
 	  "they are always activated and changed under the locks of lvmlockd" },
 	/* lvm2-monitor.service, which follows these during boot, does not reach clvmd. */

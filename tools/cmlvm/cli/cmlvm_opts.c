@@ -302,3 +302,11 @@ int opts_activation(const char *value, enum opt_activation *activation)
 	}
 	return -EINVAL;
 }
+
+bool opts_deactivate(const struct opts *opts)
+{
+	enum opt_activation activation;
+
+	return !opts_activation(opts_value(opts, "activate"), &activation) &&
+	       opt_activation_is_off(activation);
+}

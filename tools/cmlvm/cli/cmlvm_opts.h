@@ -104,4 +104,7 @@ static inline bool opt_activation_is_off(enum opt_activation activation)
 	return activation >= OPT_ACT_OFF;
 }
 
+/* Is there an --activate that deactivates? */
+bool opts_deactivate(const struct opts *opts);
+
 #endif

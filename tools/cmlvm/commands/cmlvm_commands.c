@@ -48,11 +48,8 @@ static const struct command {
 /* A cluster manager fences a node whose stop is late, and writes wait for a full snapshot. */
 static void turn_await(const struct opts *opts)
 {
-	enum opt_activation activation;
 	bool is_urgent = !strcmp(opts->argv[0], "lvextend") || opts_has(opts, "lockstop") ||
-			 (opts_has(opts, "activate") &&
-			  !opts_activation(opts_value(opts, "activate"), &activation) &&
-			  opt_activation_is_off(activation));
+			 opts_deactivate(opts);
 
 	if (opts_has_any(opts, "repair usepolicies"))
 		command_queue_bypass();
