@@ -47,8 +47,7 @@ snapshots_end 20 degraded
 
 echo "== a store gives up its mirror only when the last extent of an array is gone"
 snapshots_take tight
-on 1 "lvcreate -qq -y -m0 -an -Zn -l \$((\$(pvs --noheadings -o pv_pe_count /dev/mapper/b) -
-	\$(pvs --noheadings -o pv_pe_alloc_count /dev/mapper/b) - 1)) -n filler vg /dev/mapper/b"
+extents_leave 1 b
 on 1 "$(overwrite_command 0 7)"
 store_is_on tight a b
 on 1 "$(overwrite_command 7 7)"
@@ -57,11 +56,11 @@ word_check vg/tight old 20
 
 echo "== without any room, it overflows before the limit of the wait"
 on 1 lvremove -qq -y vg/tight
-on 1 'lvcreate -qq -s -m0 -L 4M -n doomed vg/data && lvextend -qq -l +100%FREE vg/filler'
+on 1 'lvcreate -qq -s -m0 -L 4M -n doomed vg/data && lvextend -qq -l +100%FREE vg/filler_b'
 on 1 "$(overwrite_command 0 20)"
 same "$(lost)" doomed "the lost snapshots"
 logged 'vg/doomed is not extended: its VG has no room'
-on 1 lvremove -qq -y vg/doomed vg/filler
+on 1 lvremove -qq -y vg/doomed vg/filler_b
 
 echo "== likewise with the extension off"
 snapshots_take unwanted
