@@ -175,7 +175,7 @@ static void verb_pv_error(struct host *host, struct ctl_conn *conn, const struct
 	ctl_ok(conn);
 }
 
-/* Could one more mirror be activated? */
+/* Could "count" more mirrors be activated? The default is one. */
 static void verb_room(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	struct cmn_room room = cmn_room(host->cmn);
