@@ -483,7 +483,7 @@ void cmk_legs_put(struct cmk_legs *legs);
 /*
  * The instance has none any more: they are closed when the flush that runs has ended, however long
  * that takes; CMK_LEGS_WAIT_S of it are waited here, so that mostly the legs can be removed next.
- * No cmk_clerk_wake() comes of them when this has returned.
+ * A leg that has not answered by then has failed. No cmk_clerk_wake() comes of them afterwards.
  */
 void cmk_legs_leave(struct cmk_log *log);
 

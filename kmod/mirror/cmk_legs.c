@@ -31,7 +31,7 @@ struct cmk_legs {
 	atomic_t pending;		/* flushes under way, + 1 while they are submitted */
 	bool is_running;
 	int error;			/* of the last flush, or the one that runs */
-	unsigned long wanted, failed;	/* masks of its legs */
+	unsigned long wanted, unanswered, failed;	/* masks of its legs */
 	struct cmk_leg *leg;		/* CMK_LEGS_MAX, behind this */
 };
 
@@ -89,6 +89,17 @@ static void failures_report(struct cmk_legs *legs, struct cmk_log *log)
 	spin_unlock_irqrestore(&log->lock, flags);
 }
 
+/* Nobody will hear how these flushes end, and their error may be the only one for a lost cache. */
+static void unanswered_report(struct cmk_legs *legs, struct cmk_log *log)
+{
+	unsigned long unanswered = READ_ONCE(legs->unanswered), nr;
+
+	spin_lock_irq(&log->lock);
+	for_each_set_bit(nr, &unanswered, CMK_LEGS_MAX)
+		cmk_states_fail_with(log, nr, BLK_STS_TIMEOUT);
+	spin_unlock_irq(&log->lock);
+}
+
 void cmk_legs_leave(struct cmk_log *log)
 {
 	struct cmk_legs *legs;
@@ -105,6 +116,7 @@ void cmk_legs_leave(struct cmk_log *log)
 	refcount_inc(&legs->mem);
 	cmk_legs_put(legs);
 	wait_event_timeout(legs_closed, READ_ONCE(legs->is_closed), CMK_LEGS_WAIT_S * HZ);
+	unanswered_report(legs, log);
 	failures_report(legs, log);
 	legs_mem_put(legs);
 }
@@ -130,11 +142,14 @@ static void flush_put(struct cmk_legs *legs)
 static void leg_flushed(struct bio *bio)
 {
 	struct cmk_legs *legs = bio->bi_private;
+	u32 nr = container_of(bio, struct cmk_leg, flush) - legs->leg;
 
 	if (bio->bi_status) {
 		WRITE_ONCE(legs->error, blk_status_to_errno(bio->bi_status));
-		set_bit(container_of(bio, struct cmk_leg, flush) - legs->leg, &legs->failed);
+		set_bit(nr, &legs->failed);
 	}
+	/* A leg that has failed is in one of the two masks at all times. */
+	clear_bit_unlock(nr, &legs->unanswered);
 	flush_put(legs);
 }
 
@@ -152,6 +167,7 @@ static void legs_submit(struct work_struct *work)
 		bio->bi_end_io = leg_flushed;
 		bio->bi_private = legs;
 		atomic_inc(&legs->pending);
+		set_bit(i, &legs->unanswered);
 		submit_bio(bio);
 	}
 	flush_put(legs);

@@ -310,8 +310,12 @@ void cmk_discard_leave(struct target_io *io);	/* any context; a started one ends
 /* DISCARD_UNTESTED only if the range has room for a test. Sets @unit with DISCARD_ZEROES. */
 enum discard_effect cmk_effect_of(const struct target_leg *leg, sector_t start, sector_t end,
 				  u32 *unit);
-/* Sleeps. Leaves data in the range, unless it finds DISCARD_ZEROES. */
-void cmk_effect_test(struct target *target, struct target_leg *leg, sector_t start, sector_t end);
+/*
+ * Sleeps. Leaves data in the range, unless it finds DISCARD_ZEROES. If it returns an error, the leg
+ * has failed a write, and is still untested.
+ */
+blk_status_t cmk_effect_test(struct target *target, struct target_leg *leg, sector_t start,
+			     sector_t end);
 void cmk_effects_forget(struct target_leg *leg);
 void cmk_effects_doubt(struct target_leg *leg);		/* forgets only DISCARD_ZEROES */
 
@@ -373,8 +377,9 @@ void cmk_read_missed(struct target_io *io);
 bool cmk_is_reservation_conflict(blk_status_t status);
 
 /* ---- target_probe.c: all sleep. @sector is where the error was. ---- */
-/* Whether the leg, current or not, can read that sector and flush. */
-bool cmk_probe_leg_works(struct target *target, const struct target_leg *leg, sector_t sector);
+/* Whether a leg, current or not, that gave @status for a discard works and only refuses that. */
+bool cmk_probe_refuses_discard(struct target *target, const struct target_leg *leg,
+			       struct sector_range range, blk_status_t status);
 /* Those of @legs that do not work elsewhere either, or may not be read. */
 u32 cmk_probe_dead_legs(struct target *target, unsigned long legs, sector_t sector, bool is_write);
 /* Returns true for a bad range. Otherwise the leg has been reported, or is no longer current. */
@@ -468,11 +473,6 @@ static inline u32 target_io_missing(const struct target_io *io)
 static inline bool target_may_requeue(const struct target *target)
 {
 	return target->suspend == SUSPEND_NOFLUSH && dm_noflush_suspending(target->ti);
-}
-
-static inline bool cmk_discard_is_refusal(blk_status_t status)
-{
-	return status == BLK_STS_NOTSUPP || status == BLK_STS_TARGET;
 }
 
 static inline blk_status_t verdict_status(enum verdict verdict)

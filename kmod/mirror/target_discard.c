@@ -263,31 +263,15 @@ void cmk_discard_end(struct target_io *io)
 		cmk_queue_add(io, &io->target->discarded);
 }
 
-/* A working leg may refuse a discard. After another error, it may have had a short outage. */
-static bool leg_survives_error(struct target_io *io, u32 leg_nr)
-{
-	const struct target_leg *leg = &io->target->leg[leg_nr];
-	blk_status_t status = io->status[leg_nr];
-	sector_t sector = target_io_sector(io);
-
-	if (cmk_discard_is_refusal(status))
-		return true;
-	if (cmk_is_reservation_conflict(status) || leg_has_missed_writes(leg) ||
-	    !cmk_probe_leg_works(io->target, leg, sector))
-		return false;
-	cmk_leg_discard(leg, sector, bio_sectors(io->bio));
-	return true;
-}
-
 /* An error that is left counts as that of a write. */
 static void leg_check(struct target_io *io, u32 leg_nr)
 {
 	sector_t start = target_io_sector(io), end = start + bio_sectors(io->bio);
 	struct target_leg *leg = &io->target->leg[leg_nr];
 	bool has_failed = test_bit(leg_nr, &io->failed_legs);
-	struct sector_range zeroed;
+	struct sector_range range = { start, end - start }, zeroed;
 
-	if (has_failed && !leg_survives_error(io, leg_nr))
+	if (has_failed && !cmk_probe_refuses_discard(io->target, leg, range, io->status[leg_nr]))
 		return;
 	__clear_bit(leg_nr, &io->failed_legs);
 	if (!READ_ONCE(zero_discards))
@@ -299,7 +283,11 @@ static void leg_check(struct target_io *io, u32 leg_nr)
 		spin_unlock_irq(&io->target->log->lock);
 	}
 	if (zeroed_part(io, leg_nr, &zeroed) == DISCARD_UNTESTED) {
-		cmk_effect_test(io->target, leg, start, end);
+		io->status[leg_nr] = cmk_effect_test(io->target, leg, start, end);
+		if (io->status[leg_nr]) {
+			__set_bit(leg_nr, &io->failed_legs);
+			return;
+		}
 		zeroed_part(io, leg_nr, &zeroed);
 	}
 	if (has_failed)

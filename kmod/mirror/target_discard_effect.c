@@ -131,39 +131,47 @@ static bool zone_find(const struct target_leg *leg, struct sector_range block,
 	return !nr || (earliest <= latest && 2 * (latest - earliest) <= block.count);
 }
 
-static enum discard_effect unit_try(struct target *target, const struct target_leg *leg,
-				    struct sector_range block, u32 unit)
+/* Fills @block, and discards it in pieces of @unit sectors. */
+static blk_status_t unit_try(struct target *target, const struct target_leg *leg,
+			     struct sector_range block, u32 unit)
 {
-	sector_t end = block.start + block.count, sector;
+	sector_t end = block.start + block.count;
+	struct sector_range piece = { block.start, unit };
+	blk_status_t status = cmk_marker_write(target, leg, block.start, end);
 
-	if (cmk_marker_write(target, leg, block.start, end))
-		return DISCARD_UNTESTED;
-	for (sector = block.start; sector < end; sector += unit) {
-		blk_status_t status = cmk_leg_discard(leg, sector, unit);
-
-		if (status && !cmk_discard_is_refusal(status))
-			return DISCARD_UNTESTED;
+	for (; !status && piece.start < end; piece.start += unit) {
+		status = cmk_leg_discard(leg, piece.start, unit);
+		if (status && cmk_probe_refuses_discard(target, leg, piece, status))
+			status = BLK_STS_OK;
 	}
-	return cmk_marker_check(target, leg, block.start, end);
+	return status;
 }
 
-/* A device may keep or refuse small discards, and take larger ones. */
-static enum discard_effect unit_find(struct target *target, const struct target_leg *leg,
-				     struct sector_range block, u32 *unit)
+/* Sets the zone's effect and unit. A device may keep or refuse small discards, and take others. */
+static blk_status_t unit_find(struct target *target, const struct target_leg *leg,
+			      struct sector_range block, struct discard_zone *zone)
 {
-	enum discard_effect effect;
+	u32 least = max_t(u32, roundup_pow_of_two(granule_sect(leg)), block.count / BLOCK_UNITS_MAX);
 
-	*unit = max_t(u32, roundup_pow_of_two(granule_sect(leg)), block.count / BLOCK_UNITS_MAX);
-	for (*unit = min(*unit, block.count); ; *unit *= 2) {
-		effect = unit_try(target, leg, block, *unit);
-		if (effect == DISCARD_UNTESTED)
-			return DISCARD_UNEVEN;
-		if (effect == DISCARD_ZEROES || effect == DISCARD_GARBLES || *unit == block.count)
-			return effect;
+	for (zone->unit = min(least, block.count); ; zone->unit *= 2) {
+		blk_status_t status = unit_try(target, leg, block, zone->unit);
+
+		/* A full array cannot take the test, and discards are what gives it room. */
+		if (status == BLK_STS_NOSPC) {
+			zone->effect = DISCARD_UNEVEN;
+			return BLK_STS_OK;
+		}
+		if (status)
+			return status;
+		zone->effect = cmk_marker_check(target, leg, block.start, block.start + block.count);
+		if (zone->effect == DISCARD_ZEROES || zone->effect == DISCARD_GARBLES ||
+		    zone->unit == block.count)
+			return BLK_STS_OK;
 	}
 }
 
-void cmk_effect_test(struct target *target, struct target_leg *leg, sector_t start, sector_t end)
+blk_status_t cmk_effect_test(struct target *target, struct target_leg *leg, sector_t start,
+			     sector_t end)
 {
 	static const char *const finding[] = {
 		[DISCARD_KEEPS] = "keeps discarded data",
@@ -174,11 +182,14 @@ void cmk_effect_test(struct target *target, struct target_leg *leg, sector_t sta
 	struct discard_zone zone = { .end = target->ti->len, .block_sect = block.count };
 	u32 epoch = READ_ONCE(leg->zones_epoch);
 	bool is_typical, is_new;
+	blk_status_t status;
 
 	if (!block.count)
-		return;
+		return BLK_STS_OK;
 	is_typical = zone_find(leg, block, &zone) && block.count <= UNIT_SECT_MAX;
-	zone.effect = unit_find(target, leg, block, &zone.unit);
+	status = unit_find(target, leg, block, &zone);
+	if (status)
+		return status;
 	if (!is_typical && zone.effect != DISCARD_GARBLES)
 		zone.effect = DISCARD_UNEVEN;
 	zone.tested_at = get_jiffies_64();
@@ -188,4 +199,5 @@ void cmk_effect_test(struct target *target, struct target_leg *leg, sector_t sta
 	if (is_new && zone.effect != DISCARD_ZEROES)
 		DMINFO_LIMIT("%s: leg %s %s", dm_table_device_name(target->ti->table),
 			     leg->dev->name, finding[zone.effect]);
+	return BLK_STS_OK;
 }

@@ -295,6 +295,22 @@ static void test_discard_fails(struct kt *kt)
 	OK(!kt_wait(kt, pid, LONG_MS) && legs_have(7, 0, 0), "it is repeated");
 }
 
+/* In a new table, the first discard is followed by the write and the discards of a test. */
+static void test_discard_fails_once(struct kt *kt, char direction, int nr, const char *what)
+{
+	const char *const discard[] = { "blkdiscard", "-f", "-o448k", "-l64k", MIRROR, NULL };
+	pid_t pid;
+
+	legs_fill(7);
+	restart(kt, 600000);
+	OK(!kt_cover_reject(kt, "LEG0", direction, EIO, 0) &&
+	   !kt_sh(kt, "dmsetup message kt-LEG0 0 only %d", nr), "a leg fails only %s", what);
+	pid = kt_run(discard);
+	OK(reports_failed(kt, A), "it may have lost its cache, and is reported");
+	repair(kt, "LEG0");
+	OK(!kt_wait(kt, pid, LONG_MS) && legs_have(7, 0, 0), "the discard is repeated");
+}
+
 static void test_no_leg(struct kt *kt)
 {
 	pid_t writer, reader;
@@ -358,6 +374,20 @@ static void test_suspends(struct kt *kt)
 	IS_INT(kt_wait(kt, suspend, SHORT_MS), -1, "waits for the cluster");
 	states_set(kt, a_failed);
 	OK(!kt_wait(kt, suspend, LONG_MS) && !kt_wait(kt, writer, LONG_MS), "without an error");
+	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+	restart(kt, 0);
+}
+
+static void test_abandoned_flush(struct kt *kt)
+{
+	const char *const noflush[] = { "dmsetup", "suspend", "--noflush", "kt", NULL };
+
+	restart(kt, 100);
+	kt_cover_set(kt, "LEG0", KT_SLOW_FLUSHES, 600000);
+	OK(kt_write(kt, 17, 1), "a write, whose mark is to go after a flush");
+	kt_cover_await_write(kt, "LEG0");
+	IS_INT(kt_wait(kt, kt_run(noflush), LONG_MS), 0, "a suspend leaves that flush behind");
+	IS_U64(kt_look(kt)->failed_legs, A, "and reports its leg, whose answer nobody will hear");
 	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
 	restart(kt, 0);
 }
@@ -690,8 +720,13 @@ int main(void)
 	test_log_copy_fails(&kt);
 	test_flush_fails(&kt);
 	test_discard_fails(&kt);
+	test_discard_fails_once(&kt, 'd', 1, "a discard");
+	test_discard_fails_once(&kt, 'w', 2, "the write that tests its discards");
+	test_discard_fails_once(&kt, 'd', 2, "a discard of that test");
+	restart(&kt, 0);
 	test_no_leg(&kt);
 	test_suspends(&kt);
+	test_abandoned_flush(&kt);
 	test_late_read(&kt);
 	test_refused_start(&kt);
 	test_bad_ranges(&kt);

@@ -9,7 +9,8 @@
  * The table is refused if the kernel has no block status for ERRNO.
  *
  * After the message "bad SECTOR", all reads of that sector fail until it is written. Debian's
- * kernels for real machines lack dm-dust.
+ * kernels for real machines lack dm-dust. After "only N", all but the N-th of the bios that would
+ * fail pass.
  */
 #include <linux/bitmap.h>
 #include <linux/device-mapper.h>
@@ -22,11 +23,13 @@ struct reject {
 	bool is_write, passes_aligned, passes_data;
 	blk_status_t status;
 	unsigned long *bad;	/* one bit per sector */
+	u32 only;		/* 0: all fail */
+	atomic_t seen;
 };
 
 static int reject_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 {
-	struct reject parsed;
+	struct reject parsed = {};
 	int error, r;
 
 	if (argc != 5 || kstrtou32(argv[1], 10, &parsed.offset) || kstrtoint(argv[3], 10, &error) ||
@@ -60,29 +63,34 @@ static void reject_dtr(struct dm_target *ti)
 static int reject_message(struct dm_target *ti, unsigned int argc, char **argv, char *result,
 			  unsigned int maxlen)
 {
-	const struct reject *reject = ti->private;
-	u32 sector;
+	struct reject *reject = ti->private;
+	u32 number;
 
-	if (argc != 2 || strcmp(argv[0], "bad") || kstrtou32(argv[1], 10, &sector) ||
-	    sector >= ti->len)
+	if (argc != 2 || kstrtou32(argv[1], 10, &number))
 		return -EINVAL;
-	set_bit(sector, reject->bad);
+	if (!strcmp(argv[0], "only"))
+		reject->only = number;
+	else if (!strcmp(argv[0], "bad") && number < ti->len)
+		set_bit(number, reject->bad);
+	else
+		return -EINVAL;
 	return 0;
 }
 
-static bool is_rejected(const struct reject *reject, struct bio *bio, sector_t start, sector_t end)
+static bool is_rejected(struct reject *reject, struct bio *bio, sector_t start, sector_t end)
 {
 	if (bio_op(bio) == REQ_OP_READ && find_next_bit(reject->bad, end, start) < end)
 		return true;
 	return op_is_write(bio_op(bio)) == reject->is_write &&
 	       bio_sectors(bio) > reject->passing_sect &&
 	       (!reject->passes_data || bio_op(bio) == REQ_OP_DISCARD) &&
-	       (!reject->passes_aligned || (bio_has_data(bio) && bio_offset(bio)));
+	       (!reject->passes_aligned || (bio_has_data(bio) && bio_offset(bio))) &&
+	       (!reject->only || atomic_inc_return(&reject->seen) == reject->only);
 }
 
 static int reject_map(struct dm_target *ti, struct bio *bio)
 {
-	const struct reject *reject = ti->private;
+	struct reject *reject = ti->private;
 	sector_t start = dm_target_offset(ti, bio->bi_iter.bi_sector);
 	sector_t end = start + bio_sectors(bio), sector;
 
