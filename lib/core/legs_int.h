@@ -257,10 +257,10 @@ bool legs_barrier_is_passed(const struct cml *log);
 bool legs_barrier_was_skipped(const struct cml *log);
 
 /* ---- pv_errors.c ---- */
-void pv_error_send(struct cmn *cmn, uint32_t pv);
+void pv_error_send(struct cmn *cmn, uint32_t place);
 void pv_error_of_leg(struct cml *log, uint32_t nr);
 void pv_errors_pump(struct cml *log);	/* reads the PVs of failed legs that take no test write */
-void pv_error_deliver(struct cmn *cmn, uint32_t pv);
+void pv_error_deliver(struct cmn *cmn, uint32_t place);
 
 /* ---- legs_delegate.c ---- */
 /* Once the local write has ended. Returns whether this node may go on. */

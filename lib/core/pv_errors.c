@@ -4,18 +4,21 @@
  *
  * The PV may have lost its cache, and says so only once. Every node hears of it, and each member
  * with dirty bits then reports its leg there (legs_missed.c). An idle mirror has nothing to lose.
+ *
+ * The error of a leg does not tell which of its PVs gave it, and the PVs of an array share its
+ * cache. So a "place" is the number of a PV, or that of the failure domain of such a leg.
  */
 #include "lib/core/cml_int.h"
 
 #define REPEAT_MS 1000u	/* the mirrors of a PV meet its outage together */
 
-/* Returns the live data legs of @log on @pv, and notes that all nodes learn of their error. */
-static uint32_t legs_note(struct cml *log, uint32_t pv)
+/* Returns the live data legs of @log in @place, and notes that all nodes learn of their error. */
+static uint32_t legs_note(struct cml *log, uint32_t place)
 {
 	uint32_t legs = 0;
 
 	for_each_leg(nr, log->legs.set.images & legs_states(log)->live) {
-		if (log->legs.domains.pv[nr] != pv)
+		if (log->legs.domains.pv[nr] != place && log->legs.domains.of[nr] != place)
 			continue;
 		log->legs.pv_quiet_until_ms[nr] = log->cmn->now_ms + REPEAT_MS;
 		legs |= leg_bit(nr);
@@ -23,23 +26,23 @@ static uint32_t legs_note(struct cml *log, uint32_t pv)
 	return legs;
 }
 
-void pv_error_send(struct cmn *cmn, uint32_t pv)
+void pv_error_send(struct cmn *cmn, uint32_t place)
 {
 	struct wire_msg msg = { .type = WIRE_PV_TESTED,
-				.u.pv_tested = { .pv = pv, .poll = WIRE_PV_UNASKED } };
+				.u.pv_tested = { .pv = place, .poll = WIRE_PV_UNASKED } };
 
-	if (!pv || !cmn->view_nr || cmn_version(cmn) < wire_type_version(msg.type))
+	if (!place || !cmn->view_nr || cmn_version(cmn) < wire_type_version(msg.type))
 		return;
 	for (uint32_t i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i])
-			(void)legs_note(cmn->log[i], pv);
+			(void)legs_note(cmn->log[i], place);
 	cmn_send(cmn, NULL, &msg);
 }
 
 void pv_error_of_leg(struct cml *log, uint32_t nr)
 {
 	if (log->cmn->now_ms >= log->legs.pv_quiet_until_ms[nr])
-		pv_error_send(log->cmn, log->legs.domains.pv[nr]);
+		pv_error_send(log->cmn, log->legs.domains.of[nr]);
 }
 
 void pv_errors_pump(struct cml *log)
@@ -59,11 +62,11 @@ void pv_errors_pump(struct cml *log)
 	}
 }
 
-void pv_error_deliver(struct cmn *cmn, uint32_t pv)
+void pv_error_deliver(struct cmn *cmn, uint32_t place)
 {
 	for (uint32_t i = 0; i < cmn->log_end; i++) {
 		struct cml *log = cmn->log[i];
-		uint32_t legs = log && cml_is_whole(log) ? legs_note(log, pv) : 0;
+		uint32_t legs = log && cml_is_whole(log) ? legs_note(log, place) : 0;
 
 		if (!legs)
 			continue;

@@ -45,7 +45,9 @@ region_cools() {
 	bg_wait "hot-$1"
 }
 
-arrays_vg a b c
+arrays_vg a b c d
+on 1 pvchange -qq --addtag west /dev/mapper/{b,d}
+on 1 vgchange -qq --addtag cmirror_domain=west vg
 # The target "error" would not do: it claims no cache, so it gets no flush.
 on 2 dmsetup create flush-error --table "0 $array_sectors flakey /dev/ubdb 0 0 3600 1 error_writes"
 for lv in late leaves sibling neighbor metadata idle; do
@@ -54,6 +56,9 @@ for lv in late leaves sibling neighbor metadata idle; do
 done
 on 1 lvcreate -qqy -m1 --mirrorlog disk -L 8M -n one_log vg /dev/mapper/{a,b,c}
 wait_sync vg/one_log
+on 1 lvcreate -qqy -m1 -L 4M -n spanning vg /dev/mapper/{a,d}
+on 1 lvextend -qq -L 8M vg/spanning /dev/mapper/{a,b}
+wait_sync vg/spanning
 
 late_error() {
 	flush_begin sync /dev/vg/late
@@ -87,6 +92,8 @@ echo "== the flush of another mirror"
 other_flush sibling sync /dev/vg/late
 echo "== the flush of a mirror with a single log"
 other_flush neighbor sync /dev/vg/one_log
+echo "== the leg begins on another LUN of that array"
+other_flush spanning sync /dev/vg/late
 echo "== the flush of the metadata"
 other_flush metadata vgchange -qq --addtag flushed vg
 has 'vg-late .* has failed' < "$RIG_DIR/log/syslog-1"

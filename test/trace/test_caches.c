@@ -15,6 +15,10 @@ static const char idle_mirror[] =
 	IS("states 1", "current current")
 	IS("klegs 2", "writes 3, reads 3");
 
+static const char same_array[] =
+	PLACED "kmarks 2 8\n" DO("pverror 1 70")
+	IS("states 1", "current failed");
+
 static const char other_pv[] =
 	PLACED "kmarks 2 8\n" DO("pverror 1 9")
 	IS("states 1", "current current");
@@ -99,6 +103,7 @@ static const char crash_before_commit[] =
 int main(void)
 {
 	trace_play("the failed flush of another program fails a leg with dirty bits", other_flush);
+	trace_play("so does an error of another PV of its array", same_array);
 	trace_play("an idle mirror keeps that leg", idle_mirror);
 	trace_play("and so does a mirror on other PVs", other_pv);
 	trace_play("an error of an array that answers is announced for its PV", array_answers);

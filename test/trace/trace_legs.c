@@ -30,7 +30,7 @@ void trace_legs_table(const struct trace_node *n, struct kabi_ctr *ctr)
 	ctr->legs = (struct kabi_legs){ .set = *legs_of(n->t), .layout = status.layout };
 }
 
-static const struct leg_domains placement = { .pv = { 5, 7, 11 } };
+static const struct leg_domains placement = { .of = { 50, 70, 110 }, .pv = { 5, 7, 11 } };
 
 static void pv_read_complete(struct trace_node *n)
 {
