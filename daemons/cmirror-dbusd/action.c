@@ -17,11 +17,6 @@
 #define PERSON_WAIT_MS	300000u	/* for a password */
 #define LOOK_EVERY_MS	500u
 
-static struct action *action_at(struct list *link)
-{
-	return list_entry(link, struct action, link);
-}
-
 static void action_end(struct action *action, DBusMessage *reply)
 {
 	struct service *s = action->service;
@@ -32,8 +27,7 @@ static void action_end(struct action *action, DBusMessage *reply)
 		s->ordered = NULL;
 	if (s->running == action)
 		s->running = NULL;
-	list_del(&action->link);
-	s->action_count--;
+	list_del(&action->call.link);
 	free(action);
 }
 
@@ -53,7 +47,7 @@ void action_enter(struct action *action, enum action_stage stage)
 {
 	uint64_t now_ms = loop_now_ms(action->service->loop);
 
-	if (stage == ACTION_POLKIT && action->is_interactive)
+	if ((stage == ACTION_POLKIT_QUEUED || stage == ACTION_POLKIT) && action->is_interactive)
 		action->until_ms = now_ms + PERSON_WAIT_MS;
 	else if (stage == ACTION_DONE)
 		action->until_ms = LOOP_NEVER;	/* a scene comes, if only that of silence */
@@ -70,6 +64,7 @@ static void on_timer(void *ctx, uint64_t now_ms)
 {
 	static const char *const why[] = {
 		[ACTION_USER] = "the bus did not identify the caller; nothing was done",
+		[ACTION_POLKIT_QUEUED] = "polkit is busy with other calls; nothing was done",
 		[ACTION_POLKIT] = "polkit does not answer; nothing was done",
 		[ACTION_QUEUED] = "the request timed out in the queue; nothing was done",
 		[ACTION_ORDERED] = "cmirrord does not answer; the request may still take effect",
@@ -87,7 +82,8 @@ static void on_timer(void *ctx, uint64_t now_ms)
 			auth_cancel(action);
 		action_fail(action, DBUS_ERROR_TIMEOUT, "%s", why[action->stage]);
 	}
-	if (s->action_count)
+	auth_continue(s);
+	if (!list_empty(&s->actions))
 		loop_timer_set(s->loop, &s->action_timer, now_ms + LOOK_EVERY_MS);
 }
 
@@ -99,7 +95,7 @@ void actions_open(struct service *s)
 
 void actions_drop(struct service *s)
 {
-	while (s->action_count)
+	while (!list_empty(&s->actions))
 		action_end(action_at(s->actions.next), NULL);
 }
 
@@ -162,20 +158,25 @@ static void arguments_take(struct action *action, enum method_id id, DBusMessage
 				 !forbids_interaction(&iter);
 }
 
-static unsigned int count_of(struct service *s, const struct caller *caller)
+/* Refuses the last action that has not begun, which may be @new itself. */
+static void replace_last(struct action *new)
 {
-	unsigned int count = 0;
-	struct list *link;
+	struct list *link = new->service->actions.prev;
 
-	list_for_each(link, &s->actions)
-		count += !strcmp(action_at(link)->caller.name, caller->name);
-	return count;
+	while (action_at(link)->stage > ACTION_QUEUED)
+		link = link->prev;
+	if (action_at(link) != new)
+		auth_begin(new);
+	if (action_at(link)->stage == ACTION_POLKIT)
+		auth_cancel(action_at(link));
+	action_fail(action_at(link), DBUS_ERROR_LIMITS_EXCEEDED, "too many calls are pending");
 }
 
 void action_begin(struct service *s, const struct caller *caller, const struct method *method,
 		  const struct report_mirror *mirror, DBusMessage *call)
 {
 	struct action *action = calloc(1, sizeof(*action));
+	size_t count;
 
 	must(action);
 	action->service = s;
@@ -186,9 +187,9 @@ void action_begin(struct service *s, const struct caller *caller, const struct m
 		memcpy(action->order.uuid, mirror->uuid, sizeof(action->order.uuid));
 	}
 	arguments_take(action, method->id, call);
-	if (!s->action_count++)
+	count = call_queue_add(&s->actions, &action->call, action->caller.name);
+	if (count == 1)
 		loop_timer_set(s->loop, &s->action_timer, loop_now_ms(s->loop) + LOOK_EVERY_MS);
-	list_add_tail(&s->actions, &action->link);
 
 	if (!order_is_rate(action->order.bytes_s))
 		action_fail(action, DBUS_ERROR_INVALID_ARGS, "the rate must be 0 (no limit), or %u "
@@ -197,9 +198,8 @@ void action_begin(struct service *s, const struct caller *caller, const struct m
 	else if (order_is_command(&action->order) && !command_is_valid(&action->order))
 		action_fail(action, DBUS_ERROR_INVALID_ARGS, "expected %s",
 			    method->id == METHOD_SCRUB ? "VG/LV" : "one @tag, PV path or PV UUID");
-	else if (s->action_count > SERVICE_WAIT_MAX ||
-		 count_of(s, caller) > SERVICE_WAIT_PER_CALLER)
-		action_fail(action, DBUS_ERROR_LIMITS_EXCEEDED, "too many calls are pending");
+	else if (count > CALL_QUEUE_MAX)
+		replace_last(action);
 	else
 		auth_begin(action);
 }
@@ -258,7 +258,7 @@ static void on_answer(void *ctx, const struct answer *answer, void *body)
 	service_pump(s);
 }
 
-/* The oldest that waits for the runner, or for the reader; or NULL. It is logged as begun. */
+/* The first that waits for the runner, or for the reader; or NULL. It is logged as begun. */
 static struct action *queued_take(struct service *s, bool is_command)
 {
 	struct action *action;

@@ -18,6 +18,8 @@
 /* Questions to polkit at a time. The bus lets a connection wait for 128 replies. */
 #define PER_USER_MAX	8u
 #define ALL_MAX		64u
+/* No user can fill the queue with calls that polkit has yet to allow. */
+#define WAITING_PER_USER_MAX	(CALL_QUEUE_MAX / 4)
 
 static const char *polkit_action(const struct action *action)
 {
@@ -119,18 +121,44 @@ static void allow(struct action *action)
 	service_pump(action->service);
 }
 
-static bool has_polkit_room(const struct action *action)
+static unsigned int count_of(const uint32_t *uids, unsigned int count, uint32_t uid)
 {
-	unsigned int all_count = 0, user_count = 0;
-	const struct action *other;
+	unsigned int found = 0;
+
+	while (count--)
+		found += uids[count] == uid;
+	return found;
+}
+
+void auth_continue(struct service *s)
+{
+	unsigned int count = 0;
+	uint32_t asking[ALL_MAX];
 	struct list *link;
 
-	list_for_each(link, &action->service->actions) {
-		other = list_entry(link, struct action, link);
-		all_count += other->stage == ACTION_POLKIT;
-		user_count += other->stage == ACTION_POLKIT && other->uid == action->uid;
+	list_for_each(link, &s->actions)
+		if (action_at(link)->stage == ACTION_POLKIT)
+			asking[count++] = action_at(link)->uid;
+	list_for_each(link, &s->actions) {
+		struct action *action = action_at(link);
+
+		if (action->stage != ACTION_POLKIT_QUEUED || count == ALL_MAX ||
+		    count_of(asking, count, action->uid) == PER_USER_MAX)
+			continue;
+		asking[count++] = action->uid;
+		polkit_ask(action);
 	}
-	return all_count < ALL_MAX && user_count < PER_USER_MAX;
+}
+
+static bool may_wait(const struct action *action)
+{
+	unsigned int count = 0;
+	struct list *link;
+
+	list_for_each(link, &action->service->actions)
+		count += action_at(link)->stage == ACTION_POLKIT_QUEUED &&
+			 action_at(link)->uid == action->uid;
+	return count < WAITING_PER_USER_MAX;
 }
 
 static void user_answered(struct action *action, DBusMessage *reply)
@@ -141,10 +169,10 @@ static void user_answered(struct action *action, DBusMessage *reply)
 		action_fail(action, DBUS_ERROR_ACCESS_DENIED, "the bus cannot identify the caller");
 	else if (!action->uid)
 		allow(action);
-	else if (!has_polkit_room(action))
+	else if (!may_wait(action))
 		action_fail(action, DBUS_ERROR_LIMITS_EXCEEDED, "too many calls wait for polkit");
 	else
-		polkit_ask(action);
+		action_enter(action, ACTION_POLKIT_QUEUED);
 }
 
 static void polkit_answered(struct action *action, DBusMessage *reply)
@@ -181,13 +209,14 @@ void auth_reply(void *service, DBusMessage *reply)
 	struct list *link;
 
 	list_for_each(link, &s->actions) {
-		action = list_entry(link, struct action, link);
+		action = action_at(link);
 		if (action->serial != serial)
 			continue;
 		if (action->stage == ACTION_USER)
 			user_answered(action, reply);
 		else if (action->stage == ACTION_POLKIT)
 			polkit_answered(action, reply);
+		auth_continue(s);
 		return;
 	}
 }

@@ -10,7 +10,7 @@
 #include <string.h>
 
 struct waiter {
-	struct list link;
+	struct queued_call call;
 	struct caller caller;
 };
 
@@ -30,12 +30,15 @@ static DBusMessage *objects_make(const struct scene *scene, const struct caller 
 	return reply;
 }
 
-static void first_end(struct list *waiters)
+static const struct caller *caller_at(struct list *link)
 {
-	struct waiter *waiter = list_entry(waiters->next, struct waiter, link);
+	return &list_entry(link, struct waiter, call.link)->caller;
+}
 
-	list_del(&waiter->link);
-	free(waiter);
+static void waiter_end(struct list *link)
+{
+	list_del(link);
+	free(list_entry(link, struct waiter, call.link));
 }
 
 static void on_cluster(void *service, const struct answer *answer, void *body)
@@ -63,7 +66,7 @@ static bool cluster_send(struct service *s)
 		feed_order(&s->cluster.feed, &order, on_cluster, s);
 		return false;
 	}
-	caller = &list_entry(s->cluster.waiters.next, struct waiter, link)->caller;
+	caller = caller_at(s->cluster.waiters.next);
 	if (s->cluster.json) {
 		reply = msg_return(caller, &iter);
 		msg_put_text(&iter, s->cluster.json);
@@ -71,7 +74,7 @@ static bool cluster_send(struct service *s)
 		reply = msg_error(caller, IFACE_ERROR_UNAVAILABLE, "%s", s->cluster.err.text);
 	}
 	(void)bus_send(&s->bus, reply);
-	first_end(&s->cluster.waiters);
+	waiter_end(s->cluster.waiters.next);
 	return true;
 }
 
@@ -81,11 +84,11 @@ void objects_send(void *service)
 	const struct caller *caller;
 
 	while (!list_empty(&s->waiters) && bus_is_idle(&s->bus)) {
-		caller = &list_entry(s->waiters.next, struct waiter, link)->caller;
+		caller = caller_at(s->waiters.next);
 		if (!s->objects)
 			s->objects = objects_make(s->scene, caller);
 		(void)bus_send(&s->bus, msg_return_again(caller, s->objects));
-		first_end(&s->waiters);
+		waiter_end(s->waiters.next);
 		(void)cluster_send(s);	/* in turns */
 	}
 	while (bus_is_idle(&s->bus) && cluster_send(s))
@@ -94,26 +97,19 @@ void objects_send(void *service)
 
 void objects_ask(struct service *s, struct list *waiters, const struct caller *caller)
 {
-	unsigned int all_count = 0, own_count = 0;
 	struct waiter *waiter;
-	struct list *link;
 
 	if (!caller->wants_reply)
 		return;
-	list_for_each(link, waiters) {
-		waiter = list_entry(link, struct waiter, link);
-		own_count += !strcmp(waiter->caller.name, caller->name);
-		all_count++;
-	}
-	if (own_count >= SERVICE_WAIT_PER_CALLER || all_count >= SERVICE_WAIT_MAX) {
-		bus_reply(&s->bus, caller, msg_error(caller, DBUS_ERROR_LIMITS_EXCEEDED,
-						     "too many calls are pending"));
-		return;
-	}
 	waiter = malloc(sizeof(*waiter));
 	must(waiter);
 	waiter->caller = *caller;
-	list_add_tail(waiters, &waiter->link);
+	if (call_queue_add(waiters, &waiter->call, waiter->caller.name) > CALL_QUEUE_MAX) {
+		caller = caller_at(waiters->prev);
+		bus_reply(&s->bus, caller, msg_error(caller, DBUS_ERROR_LIMITS_EXCEEDED,
+						     "too many calls are pending"));
+		waiter_end(waiters->prev);
+	}
 	objects_send(s);
 }
 
@@ -127,7 +123,7 @@ void objects_forget(struct service *s)
 void objects_drop(struct service *s)
 {
 	while (!list_empty(&s->waiters))
-		first_end(&s->waiters);
+		waiter_end(s->waiters.next);
 	while (!list_empty(&s->cluster.waiters))
-		first_end(&s->cluster.waiters);
+		waiter_end(s->cluster.waiters.next);
 }

@@ -14,13 +14,10 @@
 
 #include "base/list.h"
 #include "daemons/cmirror-dbusd/bus.h"
+#include "daemons/cmirror-dbusd/call_queue.h"
 #include "daemons/cmirror-dbusd/feed.h"
 
 #define SERVICE_FRESH_MS	10000u	/* an older report is not shown */
-/* Actions that are under way; likewise calls of GetManagedObjects. A user has 256 connections to
- * the system bus at most at a time; the calls of those that have gone still count. */
-#define SERVICE_WAIT_PER_CALLER	8u
-#define SERVICE_WAIT_MAX	4096u
 
 struct service {
 	struct loop *loop;
@@ -28,7 +25,7 @@ struct service {
 	struct bus bus;		/* opened with the first scene: no call comes before */
 	struct scene *scene;
 	DBusMessage *objects;	/* the answer to GetManagedObjects of this scene, or NULL */
-	struct list waiters;	/* for it, oldest first */
+	struct list waiters;	/* for it; these three lists are of call_queue.h */
 	struct {
 		struct feed feed;	/* a reader of its own: other nodes may be slow */
 		struct list waiters;
@@ -49,8 +46,7 @@ struct service {
 	bool is_watching;		/* since a moment ago: what is in a report is news */
 	uint64_t life, event_last;	/* of the last report */
 
-	struct list actions;	/* oldest first */
-	size_t action_count;
+	struct list actions;
 	struct action *ordered;	/* with the reader; NULL also when its caller has gone */
 	struct feed runner;
 	struct action *running;	/* likewise, with the runner */
@@ -87,6 +83,7 @@ void objects_drop(struct service *s);	/* the callers have gone */
 
 enum action_stage {
 	ACTION_USER,	/* the bus is asked who the caller is */
+	ACTION_POLKIT_QUEUED,
 	ACTION_POLKIT,	/* and polkit whether that one may */
 	ACTION_QUEUED,
 	ACTION_ORDERED,
@@ -95,7 +92,7 @@ enum action_stage {
 };
 
 struct action {
-	struct list link;
+	struct queued_call call;
 	struct service *service;
 	struct caller caller;
 	const char *method;		/* its name */
@@ -104,9 +101,14 @@ struct action {
 	bool is_interactive;
 	uint32_t uid;			/* after ACTION_USER */
 	enum action_stage stage;
-	uint32_t serial;		/* of our question, in the first two */
+	uint32_t serial;		/* of our question, in ACTION_USER and ACTION_POLKIT */
 	uint64_t until_ms;		/* of this stage */
 };
+
+static inline struct action *action_at(struct list *link)
+{
+	return list_entry(link, struct action, call.link);
+}
 
 void actions_open(struct service *s);
 /* Forget all, without a reply. */
@@ -129,6 +131,8 @@ void action_fail(struct action *action, const char *name, const char *fmt, ...) 
 
 /* Ends in ACTION_QUEUED or action_fail(), later. */
 void auth_begin(struct action *action);
+/* Asks polkit about the actions that wait for that, as far as there is room. */
+void auth_continue(struct service *s);
 void auth_reply(void *service, DBusMessage *reply);
 /* Nobody waits for polkit's answer any more. */
 void auth_cancel(const struct action *action);

@@ -30,11 +30,20 @@ yes "key=$(printf %01000d 0)" | head -n 5000 > $fake/dump
 like 'a dump of 5 MB' "$(act 0 Dump)" 'LimitsExceeded: .*use cmirrorctl dump'
 echo log=a > $fake/dump
 kill -STOP "$reader_pid"
-client many $mirror Dump 20 > many &
-within 5 eval '[ "$(grep -c Limits many)" = 12 ]'
+: > $fake/asked
+client many $mirror Dump 40 > many &
+many_pid=$!
+within 5 grep -q sent many
+client many $mirror ResumeResync 1 > single &
+within 5 grep -q sent single
+shows 'Manager State=running'	# the calls before this one are read
+shows 'Manager State=running'	# and the answers of the bus to who has called
 kill -CONT "$reader_pid"
-wait $!
-is 'of 20 at once' "$(uniq -c many | xargs)" "1 sent 12 $error.LimitsExceeded 8 ok"
+wait $many_pid $!
+is '40 calls of one connection wait' "$(uniq -c many | xargs)" '1 sent 40 ok'
+place=$(grep -v ^report $fake/asked | grep -n ^throttle | cut -d: -f1)
+ok "another connection does not wait for them all (place $place)" test "$place" -le 4
+act 0 PauseResync > /dev/null
 
 # A cmirrorctl that records its arguments, in the place of the real one.
 cat > cmirrorctl <<-'END'
@@ -104,6 +113,8 @@ is 'none of these has reached cmirrord' "$(asked '^[dt]')" "$before"
 is 'polkit says yes' "$(act 1 ResumeResync)" '()'
 ok 'and it is done' shows "$data ResyncPaused=false"
 is 'to a dump' "$(act 2 Dump)" "('log=a\\n',)"
+is 'and to 30 at once' "$(as 2 "$dest/client" many $mirror Dump 30 | uniq -c | xargs)" \
+	'1 sent 30 ok'
 for method in SetArrayOffline SetArrayOnline; do
 	like "$method of another array" "$(manage 1 $method @west)" 'password for org.cmirror.array'
 done
@@ -114,13 +125,14 @@ is 'only the valid and allowed command has run' "$(cat commands)" 'leg offline @
 kill -STOP $polkit_pid
 before=$(asked ^throttle)
 as 3 "$dest/client" forge $mirror > forger &
-as 1 "$dest/client" many $mirror ResumeResync 8 > waiting &
+as 1 "$dest/client" many $mirror ResumeResync 12 > waiting &
 within 10 grep -q sent waiting
-like 'polkit hangs: a ninth call of one user' "$(act 1 ResumeResync)" \
-	'LimitsExceeded: .*too many calls wait for polkit'
+for i in {1..9}; do as 65534 "$dest/client" many $mirror Dump 120 > crowd$i & done
+soon 'polkit hangs: one user cannot fill the queue' \
+	eval '[ "$(cat crowd? | grep -c LimitsExceeded)" = $((9 * 120 - 8 - 1024)) ]'
 is 'root does not wait for it' "$(act 0 Dump)" "('log=a\\n',)"
-within 20 eval '[ "$(cat forger waiting | wc -l)" = 11 ]'
-is 'the others are told in time' "$(uniq -c waiting | xargs)" "1 sent 8 $error.Timeout"
+within 20 eval '[ "$(cat forger waiting crowd? | wc -l)" = $((2 + 13 + 9 * 121)) ]'
+is 'the others are told in time' "$(uniq -c waiting | xargs)" "1 sent 12 $error.Timeout"
 is 'also who has answered for polkit and the bus' "$(xargs < forger)" "sent $error.Timeout"
 kill -CONT $polkit_pid
 is 'polkit is back' "$(act 2 Dump)" "('log=a\\n',)"
