@@ -10,6 +10,7 @@
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/transaction/mirror_up.h"
 #include "daemons/clvmd/transaction/work_degraded.h"
+#include "daemons/clvmd/worker/client_choice.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
 #include "lib/activate/leftover.h"
@@ -87,8 +88,8 @@ static int mirror_try(const struct mir_snapshot *snapshot, const struct work *ac
 	memcpy(w.dm_uuid, record.dm_uuid, sizeof(w.dm_uuid));
 	act_init(&up.act, w.mir);
 	up.act.cookie = *cookie;
-	r = record_write(&record, err) ?: mirror_up_prepare(&up, &w, err) ?:
-	    mirror_up_start(&up, &w, err);
+	r = record_write(&record, err) ?: client_choose(&up.client, err) ?:
+	    mirror_up_prepare(&up, &w, err) ?: mirror_up_start(&up, &w, err);
 	*cookie = up.act.cookie;
 	if (mirror_runs(w.dm_uuid, &table))	/* the monitor mends the rest */
 		return record_publish(&record, &table.live, err) ?: activation ? r : 0;

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "daemons/clvmd/metadata/work_vg.h"
+#include "lib/activate/private_devices.h"
 #include "lib/device/dmdev.h"
 #include "lib/lvm/lvm_version.h"
 
@@ -40,7 +41,7 @@ static int probe_run(const struct mir *mir, const struct work_command *command,
 		return r;
 	(void)snprintf(dir, sizeof(dir), "/dev/%s", mir->vg_name);
 	(void)snprintf(path, sizeof(path), "%s/%s", dir, mir->lv_name);
-	if (strcmp(info.name, info.kernel_name) != 0) {
+	if (private_devices_exist(mir->dm_uuid)) {
 		is_new = !mkdir(dir, 0755);
 		is_covered = !unshare(CLONE_NEWNS) &&
 			     !mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) &&

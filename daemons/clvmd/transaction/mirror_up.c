@@ -5,7 +5,6 @@
 #include <strings.h>
 
 #include "daemons/clvmd/transaction/other_cluster.h"
-#include "daemons/clvmd/worker/client_choice.h"
 #include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/scrub_legs.h"
 
@@ -33,11 +32,7 @@ int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errm
 
 	up->act.allows_missing = w->mir->has_log;
 	up->act.awaits_links = true;
-	r = client_choose(&up->client, err);
-	if (!r)
-		r = act_log_up(&up->act, err);
-	if (!r)
-		r = act_legs_up(&up->act, err);
+	r = act_log_up(&up->act, err) ?: act_legs_up(&up->act, err);
 	if (r)
 		return r;
 	format = !up->is_daemon_old && format_check(up, w, 1, &ignored) ? 2 : 1;
