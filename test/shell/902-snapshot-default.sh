@@ -9,12 +9,6 @@
 pv=/dev/mapper
 take() { on 1 lvcreate -qq -s -L2M -n "$@"; }
 remove() { on 1 lvremove -qq -y "${@/#/vg/}"; }
-refused() {
-	local before
-	before=$(on 1 lvs -a -o name,devices vg)
-	check_refusal 1 'mirror.*-m0' lvcreate -s "$@"
-	same "$(on 1 lvs -a -o name,devices vg)" "$before" "the LVs after a refusal"
-}
 risk_is_named() { sleep 1; on 1 'cmirrorctl health --cluster || :' | has "vg/$1"; }
 
 arrays_vg a b
@@ -43,14 +37,14 @@ store_is_on snap a b
 remove snap
 
 echo "== without room"
-refused -L2M vg/data $pv/a
+refusal_keeps lv_layout 'mirror.*-m0' lvcreate -s -L2M vg/data $pv/a
 on 1 cmirrorctl policy vg --mirrors 1 > /dev/null
-refused -L2M vg/data vg/line
+refusal_keeps lv_layout 'mirror.*-m0' lvcreate -s -L2M vg/data vg/line
 take snap vg/line
 store_is_on snap a b
-refused -L2M vg/data
+refusal_keeps lv_layout 'mirror.*-m0' lvcreate -s -L2M vg/data
 on 1 cmirrorctl policy vg --mirrors 0 > /dev/null
-refused -L2M vg/data
+refusal_keeps lv_layout 'mirror.*-m0' lvcreate -s -L2M vg/data
 take bare -m0 vg/data
 on 1 cmirrorctl policy vg --snapshot-mirrors no > /dev/null
 take older vg/data

@@ -11,12 +11,6 @@ pv=/dev/mapper
 take() { on 1 lvcreate -qq -s -n "$@"; }
 remove() { on 1 lvremove -qq -y "${@/#/vg/}"; }
 state() { on_each '1 2' 'vgs -o vg_seqno vg; dmsetup ls' | sort; }
-refused() { # refused TEXT ARGUMENT...
-	local before
-	before=$(state)
-	check_refusal 1 "$1" lvconvert --merge "${@:2}"
-	same "$(state)" "$before" "the VG and its devices after a refusal"
-}
 # history LV [lvcreate OPTION]: a merge of "undo" overwrites 3 MiB that "newer" still shares.
 history() {
 	word_fill "$1" old 4
@@ -34,8 +28,8 @@ rolled_back() {
 shared() {
 	history data
 	extents_leave 1 b
-	refused 'vg/newer would overflow' vg/undo
-	refused 'vg/newer would overflow' --force vg/undo
+	refusal_keeps state 'vg/newer would overflow' lvconvert --merge vg/undo
+	refusal_keeps state 'vg/newer would overflow' lvconvert --merge --force vg/undo
 	remove filler_b
 	on 2 lvconvert --merge -i1 vg/undo
 	store_is_on newer a b
@@ -49,7 +43,7 @@ older_and_unmirrored() {
 	take undo -L5M -m0 vg/data $pv/a
 	word_fill undo own 3
 	extents_leave 1 b
-	refused 'Cannot mirror snapshot vg/undo.*--force' vg/undo
+	refusal_keeps state 'Cannot mirror snapshot vg/undo.*--force' lvconvert --merge vg/undo
 	on 1 lvconvert --merge --force --background vg/undo 2>&1 | has 'WARNING.*depends on its'
 	on 1 lvchange -asy vg/data
 	word_check vg/data own 3
@@ -96,9 +90,10 @@ set_of_two() {
 	for lv in data line; do word_fill $lv new 3; done
 	take newer -L1M -m1 vg/data vg/line
 	extents_leave 4 b
-	refused 'vg/line_newer would overflow' @cmirror_set=vg/undo
+	refusal_keeps state 'vg/line_newer would overflow' lvconvert --merge @cmirror_set=vg/undo
 	on 1 lvreduce -qq -f -l-3 vg/filler_b
-	refused 'Cannot mirror snapshot vg/data_undo' @cmirror_set=vg/undo
+	refusal_keeps state 'Cannot mirror snapshot vg/data_undo' \
+		lvconvert --merge @cmirror_set=vg/undo
 	on 1 lvconvert --merge --force -i1 @cmirror_set=vg/undo
 	for lv in data line; do
 		word_check vg/$lv old 4

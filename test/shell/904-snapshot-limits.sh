@@ -8,12 +8,6 @@
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 
 maximum=1024
-refused() {
-	local before
-	before=$(on 1 lvs -a -o name,devices vg)
-	check_refusal 1 "$1" lvcreate -s -L3M "${@:2}"
-	same "$(on 1 lvs -a -o name,devices vg)" "$before" "the LVs after a refusal"
-}
 
 arrays_vg a b
 on 1 vgchange -qq -s 1M vg
@@ -31,10 +25,10 @@ on 1 "for i in {1..$((maximum - 3))}; do
 			1 handle_errors
 	done | paste -sd ';' | xargs -d '\\n' dmsetup create --concise"
 udev_start
-refused 'so 2 more do not fit.*-m0' -n set vg/one vg/two
+refusal_keeps lv_layout 'so 2 more do not fit.*-m0' lvcreate -s -L3M -n set vg/one vg/two
 on 1 lvchange -an vg/two
 on 1 lvcreate -qq -s -L3M -n snap vg/one
-refused "[(]-m0.*$maximum mirrors are active" -n late vg/two
+refusal_keeps lv_layout "[(]-m0.*$maximum mirrors are active" lvcreate -s -L3M -n late vg/two
 
 echo "== room for the set"
 on 1 'lvremove -qq -y vg/snap && dmsetup remove other1 && lvchange -ay vg/two'

@@ -18,6 +18,16 @@ is_gone() {
 		jq -r '.mirrors[].name'; } 2> /dev/null | grep '[[ /-]$1'"
 }
 
+lv_layout() { on 1 lvs -a -o name,devices vg; }
+
+# refusal_keeps STATE TEXT COMMAND...: node 1 refuses it, and STATE then prints the same.
+refusal_keeps() {
+	local before
+	before=$($1)
+	check_refusal 1 "${@:2}"
+	same "$($1)" "$before" "the $1 after a refusal"
+}
+
 all_healed() { wait_for 150 "good health" on "$(first_node)" cmirrorctl health --cluster; }
 
 # extents_leave COUNT ARRAY...: fills the rest of each with the LV filler_ARRAY.
