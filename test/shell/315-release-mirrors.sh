@@ -4,7 +4,7 @@
 # write to the other. The current build opens both, finds every acknowledged write, and
 # resynchronizes the dirty regions but no others. Both then use log format 2.
 # long
-# release
+# release 47986ff
 # subjects: releases
 # rig: bare --module 1,2 --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"

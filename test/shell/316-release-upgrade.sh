@@ -1,9 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A cluster is upgraded from an older release node by node under verified writes: first the tools
-# and daemons of a node, then its kernel module. Node 3 has no module. Halfway, the old module, the
-# new module and dm-log-userspace share one mirror, which is changed and recovers from a crash.
-# In the end it has log format 2, and continues without its first leg.
+# A cluster is upgraded from the previous release node by node under verified writes: first the
+# tools and daemons of a node, then its kernel module. Node 3 has no module. Halfway, the old
+# module, the new module and dm-log-userspace share one mirror, which is changed and recovers from a
+# crash. In the end it continues without its first leg.
 # long
 # release
 # subjects: releases
@@ -13,11 +13,6 @@
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 
 device=/dev/vg/data
-if is_first_release; then
-	old_format=1 halfway_targets=(1)
-else
-	old_format=2 halfway_targets=(1 2)
-fi
 
 writer_start() { writers_start $device 3600 1024 50 "$1"; }
 writer_stop() {
@@ -44,6 +39,7 @@ stop_and_verify() { # stop_and_verify WRITING_NODE...
 	for n; do writer_stop "$n"; done
 	for n in $(rig_live); do writers_check "$n" $device; done
 	check_legs vg/data
+	for n in $(rig_live); do dirty_bits_wait "$n"; done
 }
 
 # check_target NODE...: exactly these nodes run the module's own mirror target.
@@ -70,7 +66,7 @@ upgrade_module() { # upgrade_module NODE
 	on "$1" lvchange -aln vg/data
 	daemon_stop "$1" clvmd
 	daemon_stop "$1" cmirrord
-	is_first_release || daemon_stop "$1" csnapd
+	daemon_stop "$1" csnapd
 	on "$1" 'rmmod dm-log-cmirror && modprobe dm-log-cmirror && cmirrord && csnapd && clvmd'
 	on "$1" lvchange -aly vg/data
 	stop_and_verify $(($1 % 3 + 1)) $((($1 + 1) % 3 + 1))
@@ -105,12 +101,13 @@ upgrade_module 1
 check_version 1 current current
 check_version 2 release release
 check_version 3 release none
-check_target "${halfway_targets[@]}"
+check_target 1 2
 on_all cmirrorctl status
 change 2 lvextend -L+4M
 change 1 lvconvert -b -m2
 change 3 lvconvert -m1
-check_target "${halfway_targets[@]}"
+change 2 lvconvert -y --mirrorlog disk
+check_target 1 2
 
 echo "== the old nodes recover the dirty regions of the new one"
 crash_fenced 1
@@ -122,14 +119,13 @@ on 1 lvchange -aly vg/data
 for n in 1 2 3; do wait_sync vg/data 60 $n; done
 stop_and_verify 2 3
 writer_start "1 2 3"
+change 1 lvconvert -y --mirrorlog mirrored
 
 upgrade_programs 3
 upgrade_programs 2
 check_version 2 current release
 change 3 lvextend -L+4M
-format_is $old_format
 upgrade_module 2
-wait_for 90 "log format 2" format_is 2
 
 check_cluster_version current
 change 2 lvextend -L+4M

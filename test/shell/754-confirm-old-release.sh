@@ -3,7 +3,7 @@
 # A coordinator of the first release cannot take confirm-off: the command says so. When a current
 # node coordinates, recovery completes beside that release.
 # long
-# release
+# release 47986ff
 # subjects: cluster health releases
 # rig: bare --module 1 --nodes 2 --two-node
 . "$RIG_SRC/test/shell/lib/aux.sh"

@@ -3,7 +3,7 @@
 # A node with the first release, or with its module, is named when a snapshot is refused, and cannot
 # activate an origin.
 # long
-# release
+# release 47986ff
 # subjects: releases snapshots
 # rig: bare --module all --nodes 2 --two-node
 . "$RIG_SRC/test/shell/lib/aux.sh"

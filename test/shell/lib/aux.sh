@@ -116,6 +116,11 @@ mirror() {
 	on "$(first_node)" lvcreate -y "$m" -L "$size" -n "$name" "$@" vg
 }
 
+has_no_dirty_bit() {
+	on "$1" cmirrorctl dump | awk -F= '$1 == "marks" { n++; sum += $2 } END { exit !n || sum }'
+}
+dirty_bits_wait() { wait_for 60 "cleared dirty bits on node $1" has_no_dirty_bit "$1"; }
+
 # clvmd_ask NODE REQUEST: prints the first line of the reply.
 clvmd_ask() {
 	on "$1" python3 -c 'import socket, sys

@@ -1,14 +1,16 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Builds a release from the git history, for scripts with a line "# release [COMMIT]". Such a script
-# also needs --module among its rig options, and gets a rig of its own.
+# Builds a release from the git history, for scripts with a line "# release [COMMIT]". The default
+# is the previous release. Such a script also needs --module among its rig options, and gets a rig
+# of its own.
 # lib/release.sh uses the result. All builds of the tree share it, in $CM_RELEASE_CACHE.
 # shellcheck disable=SC2154 # test/shell/run sets $top, $work and $no_module
 
 first_release=47986ff
+previous_release=21715ae8
 
 wants_release() { grep -qxE '# release( [0-9a-f]+)?' "$@"; }
-release_of() { sed -nE "s/^# release$/$first_release/p; s/^# release ([0-9a-f]+)$/\1/p" "$1"; }
+release_of() { sed -nE "s/^# release$/$previous_release/p; s/^# release ([0-9a-f]+)$/\1/p" "$1"; }
 has_release() { git -C "$top" cat-file -e "$1^{commit}" 2> /dev/null; }
 
 # dlm 4.3 (Debian 13) added an argument, without which the first release does not compile.

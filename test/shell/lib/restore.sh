@@ -29,11 +29,6 @@ word_check() {
 	check_legs "vg/$1"
 }
 
-has_no_dirty_bit() {
-	on "$1" cmirrorctl dump | awk -F= '$1 == "marks" { n++; sum += $2 } END { exit !n || sum }'
-}
-dirty_bits_wait() { wait_for 60 "cleared dirty bits on node $1" has_no_dirty_bit "$1"; }
-
 # vg_lock_hold NODE SECONDS: as a command on a busy node. It runs in the background, as vg-lock.
 vg_lock_hold() {
 	on "$1" lvm.plain lvcreate -qq -y -Zn -L4M -n slow vg

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Nodes of the second release are upgraded one by one under verified writes, with heartbeat fencing,
-# a snapshot and a stale leg. Halfway, the leg returns, and each version takes a snapshot. The old
-# node then crashes, and the new one fences it.
+# Nodes of the previous release are upgraded one by one under verified writes, with heartbeat
+# fencing, a snapshot and a stale leg. Halfway, the leg returns, and each version takes a snapshot.
+# The old node then crashes, and the new one fences it.
 # long
-# release 7047565
+# release
 # subjects: arrays releases
 # rig: bare --module all --nodes 2 --two-node --disks 6 --script-time 1200
 . "$RIG_SRC/test/shell/lib/release-degraded.sh"
@@ -21,9 +21,6 @@ check_version 1 current release
 load_continues
 legs_wait 'failed current'
 snapshot_check old
-version=$(< "$RIG_SRC/VERSION")
-hb_says 1 'cmirrorctl doctor' "n2 runs 0.1.0, and here $version is installed"
-hb_says 2 'cmirrorctl doctor' "n1 runs $version, and here 0.1.0 is installed"
 
 echo "== node 1: a reboot, for the module and cmirror-dlmd"
 load_stop 1
@@ -44,7 +41,7 @@ fails grep 'failed and is fenced' "$RIG_DIR/log/syslog-2"
 echo "== both versions: the leg returns, and each takes a snapshot"
 stale_leg_returns
 load_start
-snapshot_take 1 one -m0 /dev/mapper/b
+snapshot_take 1 one
 snapshot_take 2 two /dev/mapper/b
 
 echo "== node 2 crashes, and boots the current version"

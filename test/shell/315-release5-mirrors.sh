@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# 316-release-upgrade.sh with the second release.
+# 315-release-mirrors.sh with the fifth release.
 # long
-# release 7047565
+# release 21715ae8
 # subjects: releases
 # rig: bare --module 1,2 --disks 4
-. "$RIG_SRC/test/shell/316-release-upgrade.sh"
+. "$RIG_SRC/test/shell/315-release-mirrors.sh"

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Nodes of the fourth release are upgraded one by one under verified writes to an origin with a
+# Nodes of the previous release are upgraded one by one under verified writes to an origin with a
 # mirrored snapshot. Halfway, each version extends the snapshot. The new daemons then notice a
 # restored LUN by the old checkpoint.
 # long
-# release 2ae8b510
+# release
 # subjects: releases snapshots
 # rig: bare --module all --nodes 2 --two-node --disks 4 --size 100M
 . "$RIG_SRC/test/shell/lib/release-snapshot.sh"

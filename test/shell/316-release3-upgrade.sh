@@ -1,8 +1,0 @@
-#!/bin/bash
-# SPDX-License-Identifier: GPL-2.0-only
-# 316-release-upgrade.sh with the third release.
-# long
-# release 6e8a77c
-# subjects: releases
-# rig: bare --module 1,2 --disks 4
-. "$RIG_SRC/test/shell/316-release-upgrade.sh"
