@@ -14,7 +14,7 @@
 /*
  * A published table is a sequence of these: the integers in order, little endian. A node with
  * can_recover appends CONTROL_LOCKSPACES bits, lowest first: is_withdrawn of each entry. They are
- * shorter than an entry, so version 0.1.0 ignores them.
+ * shorter than an entry.
  */
 struct control_entry {
 	uint64_t key;		/* cm_hash64() of the name; its low half is the kernel's ID */

@@ -256,7 +256,7 @@ static int cluster_open(struct host *host, const struct host_config *config,
 		return r;
 	r = persist_open_plain(host->run_dir, "usage", sizeof(struct cmn_usage), &host->usage);
 	if (r)
-		lg_warn("%s/usage: %s: after a restart beside an older release, mirrors may wait",
+		lg_warn("%s/usage: %s: after a restart, too many mirrors may be admitted",
 			host->run_dir, cm_strerror(r));
 	r = persist_open_plain(host->run_dir, "lost-domains", sizeof(struct domain_map),
 			       &host->lost_domains);

@@ -349,7 +349,6 @@ void orphan_destroy(struct host *host);
 
 /* ---- preflight.c ---- */
 /* The newest log format that the cluster's protocol and this node's module support. */
-uint32_t preflight_format_max(const struct host *host);
 void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 
 #endif

@@ -23,8 +23,6 @@
 #define ANSWER_MS	15000u	/* of the device */
 #define NAME_BYTES	300u	/* "VG/LV" of a log */
 
-#define PROTOCOL_LEGS	4u
-
 struct probe {
 	struct preflight *pre;
 	uint64_t job;			/* offside */
@@ -53,16 +51,6 @@ static void preflights_advance(void *ctx, uint64_t now_ms);
 static void preflight_end(struct preflight *pre);
 static void device_run(void *job);
 static void device_done(void *job);
-
-static bool is_module_old(const struct host *host)
-{
-	return host->kmc && !kmc_has_legs(host->kmc);
-}
-
-uint32_t preflight_format_max(const struct host *host)
-{
-	return cmn_version(host->cmn) >= PROTOCOL_LEGS && !is_module_old(host) ? 2 : 1;
-}
 
 /*
  * Fencing covers a boot that has left this cluster with a running log, and a machine that is back
@@ -121,9 +109,7 @@ static void reply(struct host *host, struct ctl_conn *conn, int result, const st
 static struct log_survey survey_begin(struct host *host, const char *uuid)
 {
 	const struct mlog *mlog = mlog_find(host, uuid);
-	struct log_survey survey = {
-		.protocol = cmn_version(host->cmn), .is_running = cmn_is_log_run(host->cmn, uuid),
-	};
+	struct log_survey survey = { .is_running = cmn_is_log_run(host->cmn, uuid) };
 	struct cml_legs_status legs;
 
 	if (!mlog)
@@ -212,12 +198,6 @@ static int now_check(struct host *host, const char *uuid, const struct kabi_ctr 
 	if (r) {
 		*err = node_names_expand(host->clu, err->text);
 		return r;
-	}
-	/* An older cmirrord on another node is no obstacle: it cannot join this log. */
-	if (ctr->legs.set.count && is_module_old(host)) {
-		cm_err_set(err, "the loaded module dm-log-cmirror is too old for log format 2: "
-			   "reload it, or reboot this node");
-		return CM_E_CLU_VERSION;
 	}
 	if (!mlog)
 		return 0;

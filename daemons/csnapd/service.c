@@ -120,7 +120,6 @@ static bool multicast_flush(struct service *service)
 	return !service->unsent_bytes;
 }
 
-/* With an older module, that I/O waits instead. */
 static int mode_set(const struct service *service)
 {
 	return ksnap_mode(service->instance.ksnap, CSNAP_MODE_FAIL_FAST |

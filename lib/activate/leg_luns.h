@@ -8,7 +8,7 @@
 
 /* " FIRST,LAST" for each PV that fits into @size: two sectors of @sub that lie on that PV. */
 void leg_luns_print(const struct mir_sub *sub, char *text, size_t size);
-/* After @leg has got the table of @sub. Does nothing without the module, or with an older one. */
+/* After @leg has got the table of @sub. Does nothing without the module. */
 void leg_luns_set(struct mir_dev leg, const struct mir_sub *sub);
 
 #endif

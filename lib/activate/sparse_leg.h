@@ -11,7 +11,7 @@
 bool sparse_area_is_safe(const struct mir_area *area, struct mir_dev pv);
 /* Does the first block of each leg stay zero without being written? */
 bool sparse_start_is_safe(const struct mir *mir);
-/* Tells the module. Without it, or with an older one, every copy is complete anyway. */
+/* Tells the module. Without it, every copy is complete anyway. */
 void sparse_leg_set(struct mir_dev leg, bool is_sparse);
 
 #endif

@@ -58,7 +58,7 @@ bool target_has_bad_ranges(const struct target_status *status);
 /* Messages. Each returns 0, or -EIO with @err. */
 int target_set_policies(const char *dm_uuid, const struct target_status *wanted,
 			struct cm_errmsg *err) CM_MUST_CHECK;
-/* Sends none if @status has that setting already, or is that of an older module. */
+/* Sends none if @status has that setting already, or lacks it. */
 int target_set_copying(const char *dm_uuid, const struct target_status *status, bool copies,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
 /* @result: "rewritten", "readable" or "failed". */

@@ -31,8 +31,8 @@
  * Nobody waits for a chosen one for ever: clv_retry() lets every entitled member propose.
  *
  * nr = ring seq << 20 | number, with the number's bits from 20 on moved to the top. Every node
- * makes it for itself and messages carry it, so it is part of the protocol: the first release had
- * numbers of 20 bits. Ring seqs grow, and two rings with one seq have no node in common.
+ * makes it for itself and messages carry it, so it is part of the protocol. Ring seqs grow, and two
+ * rings with one seq have no node in common.
  * (If all members of a group leave and new ones come within one ring, numbers start again; nobody
  * is left who could compare.)
  *

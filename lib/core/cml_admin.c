@@ -19,7 +19,6 @@
 
 #include <errno.h>
 
-#define PROTOCOL	3u
 #define CLAIM_MS	500u	/* under a limit a claim is worth so long at most */
 #define CREDIT_MS	250u	/* of what was not used: timers are coarse */
 
@@ -53,7 +52,7 @@ static uint32_t stock_member(const struct cml *log)
 	return 0;
 }
 
-int cml_may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *err)
+int cml_may_ask(const struct cml *log, struct cm_errmsg *err)
 {
 	if (!cmn_can_serve(log->cmn)) {
 		cm_err_set(err, "this node has no quorum, or the membership is changing");
@@ -63,10 +62,6 @@ int cml_may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *err)
 		cm_err_set(err, "it is suspended, or being activated or deactivated: try again");
 		return -EAGAIN;
 	}
-	if (cmn_version(log->cmn) < protocol) {
-		cm_err_set(err, "a node has an older release that cannot do this: update it");
-		return CM_E_CLU_VERSION;
-	}
 	return 0;
 }
 
@@ -74,7 +69,7 @@ int cml_may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *err)
 
 int cml_may_throttle(const struct cml *log, struct cm_errmsg *err)
 {
-	int r = cml_may_ask(log, PROTOCOL, err);
+	int r = cml_may_ask(log, err);
 
 	if (r || !stock_member(log))
 		return r;
@@ -146,11 +141,11 @@ static void throttles_end(struct cml *log)
 	uint32_t *serial;
 
 	for (said = log->admin.said.of; said < log->admin.said.of + WIRE_THROTTLE_END; said++) {
-		if (!said->value || (cmn_version(log->cmn) >= PROTOCOL && !stock_member(log)))
+		if (!said->value || !stock_member(log))
 			continue;
-		cmn_journal(log->cmn, log, CMN_LG_WARN, "the %s of the resync ends: a node has %s",
-			    said->kind == WIRE_THROTTLE_PAUSE ? "pause" : "limit",
-			    stock_member(log) ? "no kernel module" : "an older release");
+		cmn_journal(log->cmn, log, CMN_LG_WARN,
+			    "the %s of the resync ends: a node has no kernel module",
+			    said->kind == WIRE_THROTTLE_PAUSE ? "pause" : "limit");
 		serial = &log->admin.serial[said->kind];
 		*serial += *serial < UINT32_MAX;
 		said->serial = *serial;
@@ -168,7 +163,7 @@ void cml_throttle_pump(struct cml *log)
 	if (!log->admin.is_due || !log->cmn->is_settled || !cml_mem_find(log, log->cmn->cfg.nodeid))
 		return;
 	log->admin.is_due = false;
-	for (kind = 0; kind < WIRE_THROTTLE_END && cmn_version(log->cmn) >= PROTOCOL; kind++)
+	for (kind = 0; kind < WIRE_THROTTLE_END; kind++)
 		if (log->admin.said.of[kind].serial)
 			throttle_send(log, &log->admin.said.of[kind]);
 }
@@ -220,7 +215,7 @@ void cml_throttle_claimed(struct cml *log, const struct cml_claim *claim)
 int cml_may_suspect(const struct cml *log, struct cm_errmsg *err)
 {
 	bool is_failed = log->log_failed || cml_any_leg_failed(log) || legs_stale(log);
-	int r = cml_may_ask(log, 2, err);
+	int r = cml_may_ask(log, err);
 	uint32_t i;
 
 	if (r)

@@ -160,7 +160,7 @@ void cml_claims_unfreeze(struct cml *log)
 /*
  * The same answer on every member at the same delivery. Nothing is copied before the disk says that
  * it is out of sync: power may fail in the middle, and whoever comes then would take the two halves
- * for equal. (Protocol 1 relied on the copy being slower than the page.)
+ * for equal.
  */
 bool cml_claims_allowed(const struct cml *log)
 {
@@ -168,8 +168,7 @@ bool cml_claims_allowed(const struct cml *log)
 	uint32_t i;
 
 	if (!log->has_tables || !log->cmn->is_settled || cml_unproven_count(log) ||
-	    !legs_allow_claims(log) ||
-	    (cmn_version(log->cmn) >= 2 && !cml_oos_is_durable(log)))
+	    !legs_allow_claims(log) || !cml_oos_is_durable(log))
 		return false;
 	for (i = 0; i < CMN_NODES_MAX; i++) {
 		const struct cml_mem *mem = &log->mem[i];

@@ -20,7 +20,6 @@
 
 #define LEAVE_TOGETHER_MS 2000u
 #define LEAVE_MAX_MS 10000u /* a POSTSUSPEND is never held longer by a disk */
-#define SEAL_PROTOCOL 5u /* older releases take a seal for part of the region count */
 
 enum export_step { EXPORT_BITMAP, EXPORT_BLOCK0, EXPORT_HEADER, EXPORT_SB, EXPORT_DONE };
 
@@ -238,8 +237,7 @@ static bool may_land(const struct cml *log)
 /* Without a seal, the next start would keep only the first leg current. */
 static bool needs_seal(const struct cml *log)
 {
-	return cml_has_legs(log) && log->oos_count && legs_copy_to_current(log) &&
-	       cmn_version(log->cmn) >= SEAL_PROTOCOL;
+	return cml_has_legs(log) && log->oos_count && legs_copy_to_current(log);
 }
 
 static void drain_pump(struct cml *log)

@@ -13,9 +13,8 @@
  *	t2  the last page that the old one had under way has ended; it gives up the oos lock (L7)
  *	t3  the new one has the lock, and reads what is on disk, as after a death (cml_take.c)
  *
- * Both messages are of protocol 2, and void in another view than their own: the new view may have a
- * node that does not know them. They are sent again, for what they say is looked at, not
- * remembered.
+ * Both messages are void in another view than their own. They are sent again, for what they say is
+ * looked at, not remembered.
  */
 #include "lib/core/cml_int.h"
 
@@ -100,7 +99,7 @@ void cml_handover_pump(struct cml *log)
 {
 	struct wire_msg msg = { .type = WIRE_HANDOVER };
 
-	if (cmn_version(log->cmn) < 2 || !cmn_can_serve(log->cmn) || !cml_is_whole(log) ||
+	if (!cmn_can_serve(log->cmn) || !cml_is_whole(log) ||
 	    log->open.step != CML_OPEN_NONE || log->leave.step != CML_LEAVE_NONE)
 		return;
 	health_tell(log);
@@ -127,13 +126,4 @@ void cml_handover_deliver(struct cml *log, const struct wire_msg *msg)
 		return;
 	cml_xfer_reset(log);
 	cml_own_lost_need(log);
-}
-
-/* Members that know no LOG_HEALTH may be with us now: then nobody goes by it, until all do. */
-void cml_handover_settled(struct cml *log)
-{
-	uint32_t i;
-
-	for (i = 0; i < CMN_NODES_MAX && cmn_version(log->cmn) < 2; i++)
-		log->mem[i].is_log_failed = false;
 }

@@ -532,7 +532,6 @@ static inline const struct leg_states *legs_states(const struct cml *log)
 struct cmn_peer {
 	bool is_used, in_view, has_hello;
 	bool is_ours; /* with us in the last view that settled, and ever since */
-	bool came_with_logs; /* by its first HELLO in this view */
 	bool left_with_logs;
 	uint32_t nodeid;
 	uint32_t joins_left;
@@ -586,9 +585,9 @@ struct cmn {
 	bool is_stepping;
 	uint64_t seq; /* of our messages */
 	size_t queued_bytes; /* of them: not taken by the cluster yet */
-	uint64_t view_nr, prev_view;
+	uint64_t view_nr;
+	uint64_t prev_view; /* the last one that has settled; 0 = none yet */
 	uint64_t view_since_ms, quorate_since_ms;
-	uint16_t version; /* see cmn_version() */
 	bool usable, quorate, has_node_lock, lost_quorum;
 	bool is_settled;
 	bool is_self_fenced;
@@ -635,6 +634,7 @@ bool cmn_can_serve(const struct cmn *cmn); /* usable and settled */
 /* It is not known to speak no protocol of ours. */
 bool cmn_is_understood(struct cmn *cmn, uint32_t nodeid);
 struct cmn_dir *cmn_dir_find(struct cmn *cmn, const char *uuid);
+bool cmn_dir_admits(struct cmn *cmn, const char *uuid); /* it has this log, or room for it */
 bool cmn_dir_has_state(const struct cmn_dir *dir, uint32_t but_nodeid); /* any other node */
 struct cmn_proof *cmn_proof_find(struct cmn *cmn, uint32_t nodeid);
 struct cmn_proof *cmn_proof_ask(struct cmn *cmn, uint32_t nodeid);
@@ -655,21 +655,8 @@ bool cmn_is_crowded(const struct cmn *cmn);
 uint64_t cmn_msg_id(uint32_t sender, uint64_t seq);
 void cmn_self_fence(struct cmn *cmn, const char *why);
 
-/* ---- cmn_capacity.c ---- */
-#define PROTOCOL_MANY_LOGS 5u
-void cmn_bar_update(struct cmn *cmn, bool view_ends);
-bool cmn_bar_withdraw(struct cmn *cmn); /* when the view settles; true: send HELLO again */
-bool cmn_is_barred(const struct cmn *cmn, const struct cmn_peer *peer);
-bool cmn_dir_is_full(const struct cmn *cmn);
-bool cmn_dir_admits(struct cmn *cmn, const char *uuid);
-bool cmn_join_is_admitted(struct cmn *cmn, const struct cmn_peer *sender, const char *uuid);
-
-/* ---- cmn_usage.c; @with_held: also logs that another node has left within the last minute ---- */
-struct cmn_usage *cmn_usage(struct cmn *cmn);
-uint32_t cmn_usage_count(struct cmn *cmn, bool with_held);
-bool cmn_usage_has(struct cmn *cmn, const char *uuid, bool with_held);
-uint32_t cmn_usage_old_node(struct cmn *cmn); /* one before protocol 5 that has tables, or 0 */
-void cmn_usage_join(struct cmn *cmn, const struct cmn_peer *peer, const char *uuid);
+/* ---- cmn_usage.c ---- */
+void cmn_usage_join(struct cmn *cmn, uint32_t nodeid, const char *uuid);
 void cmn_usage_leave(struct cmn *cmn, uint32_t nodeid, const char *uuid);
 void cmn_usage_view_ends(struct cmn *cmn);
 void cmn_usage_pump(struct cmn *cmn);
@@ -901,7 +888,6 @@ uint32_t cml_heir(const struct cml *log); /* who should coordinate; 0 = nobody i
 void cml_coordinator_set(struct cml *log, uint32_t nodeid);
 void cml_handover_pump(struct cml *log);
 void cml_handover_deliver(struct cml *log, const struct wire_msg *msg);
-void cml_handover_settled(struct cml *log);
 void cml_log_health_deliver(struct cml *log, const struct wire_msg *msg);
 
 /* ---- cml_tables.c ---- */
@@ -978,7 +964,7 @@ void cml_work_forget(struct cml *log, uint64_t claim_id);
 void cml_work_adopt(struct cml *log); /* after a restart: claims of ours in the transferred state */
 
 /* ---- cml_admin.c ---- */
-int cml_may_ask(const struct cml *log, uint32_t protocol, struct cm_errmsg *err) CM_MUST_CHECK;
+int cml_may_ask(const struct cml *log, struct cm_errmsg *err) CM_MUST_CHECK;
 void cml_throttle_ask(struct cml *log, enum wire_throttle_kind kind, uint32_t value,
 		      uint32_t time_s);
 void cml_throttle_deliver(struct cml *log, const struct wire_msg *msg);

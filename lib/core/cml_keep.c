@@ -60,9 +60,6 @@ void cml_keep_term(struct cml *log, uint64_t term)
 		log->mem[i].keeper = log->mem[i].is_used ? next_whole(log, log->mem[i].nodeid) : 0;
 		log->mem[i].is_kept = false;
 	}
-	/* Members that know nothing of this may be with us now. */
-	if (cmn_version(log->cmn) < 2)
-		memset(keep->of_slot, 0, sizeof(keep->of_slot));
 	bits_fill(&keep->kept, false);
 	bits_fill(&keep->told, false);
 	keep->seq = 0;
@@ -241,7 +238,7 @@ void cml_keep_pump(struct cml *log)
 		cml_sync_said_over(log);
 	if (!self || !self->is_whole || !cmn_can_serve(log->cmn))
 		return;
-	if (cmn_version(log->cmn) < 2 || !knows_marks(log, self)) {
+	if (!knows_marks(log, self)) {
 		log->keep.done_gen = log->mark_gen; /* its death costs a full copy */
 		return;
 	}

@@ -283,7 +283,7 @@ static void given_back(struct cml *log)
 {
 	log->km.luid = 0;
 	log->km.copies_lost = false;
-	if (log->mark_count || !log->legs.ticks.kernel_asks)
+	if (log->mark_count)
 		legs_tick_ask(log);
 	acks_send(log);
 }

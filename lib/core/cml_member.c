@@ -697,7 +697,6 @@ void cml_founder_check(struct cml *log)
 
 void cml_settled(struct cml *log)
 {
-	cml_handover_settled(log);
 	cml_throttle_again(log);
 	cml_keep_term(log, log->cmn->view_nr);
 	if (log->stranger_has_state || (cml_is_whole(log) && others_went_on(log->cmn)))

@@ -63,9 +63,7 @@ uint32_t cml_tables_put(const struct cml *log, uint8_t *buf)
 {
 	struct wire_tables *tables = log->cmn->tables;
 
-	tables->version = cmn_version(log->cmn) < 2 ? 1 : 2;
-	if (cml_has_legs(log))
-		tables->version = 3;
+	tables->version = cml_has_legs(log) ? WIRE_TABLES_VERSION : WIRE_TABLES_VERSION_MIN;
 	tables->legs = log->legs.run.states;
 	tables->is_committed = log->legs.run.is_committed;
 	tables->has_unknown_copies = log->legs.run.has_unknown_copies;

@@ -99,8 +99,7 @@ static uint64_t claim_end(const struct cml *log, uint64_t lo, uint64_t left)
 
 	if (hi > log->region_count)
 		hi = log->region_count;
-	/* With protocol 1 the stock client would wait for all of it. */
-	if (log->has_turned_back || cmn_version(log->cmn) < 2)
+	if (log->has_turned_back)
 		long_max = 0;
 	while (hi - lo < long_max && hi - lo < share && hi < log->region_count &&
 	       bits_test(&log->oos, hi))
@@ -170,7 +169,6 @@ static bool may_propose(struct cml *log)
 		return false;
 	return log->state == CML_ST_ACTIVE && cmn_can_serve(log->cmn) && !log->proposed_id &&
 	       log->cmn->now_ms >= log->claim_due_ms && log->oos_count && cml_claims_allowed(log) &&
-	       cml_oos_is_durable(log) && /* with protocol 1 nobody else looks */
 	       log->leave.step == CML_LEAVE_NONE && log->legs_known && wants_work(log) &&
 	       has_room(log) &&
 	       (read_waits(log) || (is_half_done(log) && cml_throttle_allows(log) &&

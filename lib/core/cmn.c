@@ -22,7 +22,6 @@ void cmn_config_defaults(struct cmn_config *config)
 	config->daemon_return_ms = 60000;
 	config->daemon_return_kmod_ms = 300000;
 	config->pool_pages = 128;
-	config->leg_tick_ms = 300000;
 }
 
 static void cmn_free(struct cmn *cmn)
@@ -297,10 +296,8 @@ static void msg_deliver(struct cmn *cmn, struct cml *log, const struct wire_msg 
 		cmn_hello_deliver(cmn, msg);
 		return;
 	}
-	/* The members of another view than its own need not know what came after the first version;
-	 * all have to do the same. */
-	if (!cmn_is_understood(cmn, msg->sender) ||
-	    (msg->version > WIRE_VERSION_MIN && msg->view != cmn->view_nr))
+	/* Only the types of layout version 1 count in a later view than their own. */
+	if (!cmn_is_understood(cmn, msg->sender) || (msg->version > 1 && msg->view != cmn->view_nr))
 		return;
 	if (msg->type == WIRE_JOIN) {
 		cmn_join_deliver(cmn, msg);
@@ -334,10 +331,8 @@ static void msg_event(struct cmn *cmn, const struct cmn_event *ev)
 		cmn_pump_all(cmn, false);
 	else if (log)
 		cmn_pump_log(cmn, log);
-	if (cmn->is_settled && cmn->dir_count != dir_count) {
+	if (cmn->is_settled && cmn->dir_count != dir_count)
 		cmn_usage_pump(cmn);
-		cmn_bar_update(cmn, false);
-	}
 	/* An own JOIN may have made orphans members, or the other way round. */
 	if (is_for_all || cmn->hello_has_orphans || (log && cml_runs_unjoined(log)))
 		cmn_hello_update(cmn);

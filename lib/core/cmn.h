@@ -38,7 +38,7 @@
 #include "lib/format/legs_status.h"
 #include "lib/format/wire.h"
 
-#define CML_LOGS_MAX    CM_LOGS_MAX /* part of the protocol; see cmn_capacity.c */
+#define CML_LOGS_MAX    CM_LOGS_MAX /* part of the protocol */
 #define CML_LUIDS_MAX   4u
 #define CML_PENDING_MAX 8u /* requests of one luid without an answer */
 #define CMN_NODES_MAX   WIRE_NODES_MAX
@@ -50,16 +50,13 @@ struct cml;
 
 /* The logs that have tables in the cluster. Fixed layout: the next process reads it. */
 struct cmn_usage {
-	uint32_t bars_old_nodes;
 	uint32_t place_count;
 	struct {
 		uint32_t nodeid;        /* 0 = free */
-		uint16_t is_old;
-		uint16_t is_confirmed;  /* the directory has all its logs */
+		uint32_t is_confirmed;  /* the directory has all its logs */
 	} user[CMN_NODES_MAX];
 	struct cmn_place {
 		uint64_t uuid_hash;
-		uint64_t held_until_ms; /* also without users */
 		uint8_t users[(CMN_NODES_MAX + 7) / 8]; /* bits, by index in user */
 	} place[CML_LOGS_MAX];
 };
@@ -87,8 +84,6 @@ struct cmn_config {
 	uint8_t fencing;           /* enum wire_fencing */
 	/* one node without cluster software: nobody can prove another dead */
 	bool is_local;
-	/* Speak no newer protocol than this; 0 = WIRE_VERSION. For tests of mixed releases. */
-	uint16_t proto_max;
 	uint32_t sticky_ms;        /* an idle mark stays this long; 5000 */
 	uint32_t clear_batch_ms;   /* between two batches of clears; 1000 */
 	uint32_t claim_retry_ms;   /* 1000 */
@@ -102,8 +97,6 @@ struct cmn_config {
 	uint32_t daemon_return_ms, daemon_return_kmod_ms;
 	/* Buffers of 4 KiB that its logs share, to have more than a few pages under way; 128 */
 	uint32_t pool_pages;
-	/* Beside an older module or node, a TICK is sent this often; 0 = never. 300000 */
-	uint32_t leg_tick_ms;
 	/* Memory that survives the daemon but not the boot, zeroed when new; or NULL. Borrowed. */
 	struct cmn_usage *usage;
 	struct cmn_proxies *proxies;	/* likewise */
@@ -521,7 +514,7 @@ const char *cml_wait_name(enum cml_wait_cause cause);
 /* Are the dirty bits of a former machine with this node id still to be merged? */
 bool cml_has_replaced(const struct cml *log, uint32_t nodeid);
 
-/* What holds now (wire.h). It ends when a node of an older release comes, or a stock client. */
+/* What holds now (wire.h). It ends when a node with the stock client joins. */
 uint32_t cml_throttle(const struct cml *log, enum wire_throttle_kind kind);
 /* From a log to the one that is made for its new shape, before that one's first event. */
 struct cml_throttles {
@@ -529,7 +522,7 @@ struct cml_throttles {
 };
 void cml_throttles_get(const struct cml *log, struct cml_throttles *out);
 void cml_throttles_put(struct cml *log, const struct cml_throttles *throttles);
-/* 0; or with @err -EAGAIN (no quorum, or no whole member now), CM_E_CLU_VERSION; the first also
+/* 0; or with @err -EAGAIN (no quorum, or no whole member now); the first also
  * -EOPNOTSUPP (a member has the stock client), the second -EIO (a leg or the log has failed). */
 int cml_may_throttle(const struct cml *log, struct cm_errmsg *err) CM_MUST_CHECK;
 int cml_may_suspect(const struct cml *log, struct cm_errmsg *err) CM_MUST_CHECK;
@@ -588,13 +581,6 @@ struct cmn_room cmn_room(struct cmn *cmn);
 
 /* May the log @uuid be activated? "" stands for a new one. Returns 0, or -ENOSPC with @err. */
 int cmn_check_room(struct cmn *cmn, const char *uuid, struct cm_errmsg *err) CM_MUST_CHECK;
-
-/*
- * The protocol that all nodes of this view speak: the highest one common to them, known when the
- * view has settled (until then that of the last one; 0 before the first). What came with a later
- * one rests.
- */
-uint32_t cmn_version(const struct cmn *cmn);
 
 /* What a node of this view has said of itself; NULL = nothing yet. Until the next step. */
 const struct wire_hello *cmn_hello_of(struct cmn *cmn, uint32_t nodeid);

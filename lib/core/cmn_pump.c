@@ -59,7 +59,6 @@ void cmn_pump_all(struct cmn *cmn, bool is_timer)
 			cmn_pump_log(cmn, cmn->log[i]);
 	}
 	cmn_usage_pump(cmn);
-	cmn_bar_update(cmn, false);
 }
 
 void cmn_pump_at(struct cmn *cmn, uint64_t at_ms)

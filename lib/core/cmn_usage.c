@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * cmn_usage.c - which logs have tables in the cluster. Those of a cmirrord that is down leave the
- * directory, but keep their places here until that node has rejoined them or is fenced.
+ * directory, but keep their places here until that node has rejoined them or is fenced. New
+ * mirrors are refused by this count, so the directory never overflows.
  */
+#include <errno.h>
 #include <string.h>
 
 #include "lib/core/cml_int.h"
 
-/* With fewer logs, no decision depends on an absent node or a suspended log. */
+/* With fewer logs, no decision depends on an absent node. */
 #define MANY_LOGS	128U
-#define HOLD_MS		60000U
 
-struct cmn_usage *cmn_usage(struct cmn *cmn)
+static struct cmn_usage *cmn_usage(struct cmn *cmn)
 {
 	return cmn->cfg.usage ? cmn->cfg.usage : &cmn->usage;
 }
@@ -53,35 +54,42 @@ static void place_leave(struct cmn_place *place, uint32_t user)
 	place->users[user / 8] &= (uint8_t)~(1U << user % 8);
 }
 
-static void places_expire(struct cmn *cmn)
+static void places_free(struct cmn_usage *usage)
 {
-	struct cmn_usage *usage = cmn_usage(cmn);
-
-	for (uint32_t i = usage->place_count; i--;) {
-		if (is_used(&usage->place[i]))
-			continue;
-		if (usage->place[i].held_until_ms > cmn->now_ms)
-			cmn_pump_at(cmn, usage->place[i].held_until_ms);
-		else
+	for (uint32_t i = usage->place_count; i--;)
+		if (!is_used(&usage->place[i]))
 			usage->place[i] = usage->place[--usage->place_count];
-	}
 }
 
-uint32_t cmn_usage_count(struct cmn *cmn, bool with_held)
-{
-	const struct cmn_usage *usage = cmn_usage(cmn);
-	uint32_t count = 0;
-
-	for (uint32_t i = 0; i < usage->place_count; i++)
-		count += with_held || is_used(&usage->place[i]);
-	return count;
-}
-
-bool cmn_usage_has(struct cmn *cmn, const char *uuid, bool with_held)
+static bool has_users(struct cmn *cmn, const char *uuid)
 {
 	const struct cmn_place *place = place_find(cmn_usage(cmn), disk_uuid_hash(uuid));
 
-	return place && (with_held || is_used(place));
+	return place && is_used(place);
+}
+
+/* A log that is suspended here has left the directory, and must find its place again. */
+struct cmn_room cmn_room(struct cmn *cmn)
+{
+	const struct cmn_usage *usage = cmn_usage(cmn);
+	struct cmn_room room = { .limit = CM_MIRRORS_MAX };
+
+	for (uint32_t i = 0; i < usage->place_count; i++)
+		room.used += is_used(&usage->place[i]);
+	for (uint32_t i = 0; i < cmn->log_end; i++)
+		room.used += cmn->log[i] && !cml_is_whole(cmn->log[i]) &&
+			     !has_users(cmn, cmn->log[i]->cfg.uuid);
+	return room;
+}
+
+int cmn_check_room(struct cmn *cmn, const char *uuid, struct cm_errmsg *err)
+{
+	if (cmn_find(cmn, uuid) || cmn_room(cmn).used < CM_MIRRORS_MAX ||
+	    (has_users(cmn, uuid) && cmn->log_count < CML_LOGS_MAX))
+		return 0;
+	cm_err_set(err, "%u mirrors are active, the maximum for a cluster: deactivate one on all "
+		   "nodes", CM_MIRRORS_MAX);
+	return -ENOSPC;
 }
 
 /* ---- nodes ---- */
@@ -104,42 +112,27 @@ static bool has_place(const struct cmn_usage *usage, uint32_t user)
 	return false;
 }
 
-uint32_t cmn_usage_old_node(struct cmn *cmn)
-{
-	const struct cmn_usage *usage = cmn_usage(cmn);
-
-	for (uint32_t user = 0; user < CMN_NODES_MAX; user++)
-		if (usage->user[user].is_old && has_place(usage, user))
-			return usage->user[user].nodeid;
-	return 0;
-}
-
-void cmn_usage_join(struct cmn *cmn, const struct cmn_peer *peer, const char *uuid)
+void cmn_usage_join(struct cmn *cmn, uint32_t nodeid, const char *uuid)
 {
 	struct cmn_usage *usage = cmn_usage(cmn);
-	uint32_t user = user_find(usage, peer->nodeid);
+	uint32_t user = user_find(usage, nodeid);
 
 	if (user == CMN_NODES_MAX)
 		user = user_find(usage, 0);
 	if (user == CMN_NODES_MAX)
 		return;
-	usage->user[user].nodeid = peer->nodeid;
-	usage->user[user].is_old = peer->hello.proto_max < PROTOCOL_MANY_LOGS;
+	usage->user[user].nodeid = nodeid;
 	place_take(usage, uuid, user);
 }
 
-/* Another node's LEAVE does not say whether its table is removed or only suspended. */
 void cmn_usage_leave(struct cmn *cmn, uint32_t nodeid, const char *uuid)
 {
 	struct cmn_usage *usage = cmn_usage(cmn);
 	struct cmn_place *place = place_find(usage, disk_uuid_hash(uuid));
 	uint32_t user = user_find(usage, nodeid);
 
-	if (!place || user == CMN_NODES_MAX)
-		return;
-	place_leave(place, user);
-	if (nodeid != cmn->cfg.nodeid && usage->place_count >= MANY_LOGS)
-		place->held_until_ms = cmn->now_ms + HOLD_MS;
+	if (place && user < CMN_NODES_MAX)
+		place_leave(place, user);
 }
 
 void cmn_usage_view_ends(struct cmn *cmn)
@@ -204,5 +197,5 @@ void cmn_usage_pump(struct cmn *cmn)
 		    (cmn->is_settled && hello && !hello->has_orphans))
 			user_confirm(cmn, user);
 	}
-	places_expire(cmn);
+	places_free(cmn_usage(cmn));
 }

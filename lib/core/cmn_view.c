@@ -11,6 +11,8 @@
 
 #include <string.h>
 
+#include "base/release.h"
+
 /* ---- peers ---- */
 
 struct cmn_peer *cmn_peer(struct cmn *cmn, uint32_t nodeid)
@@ -79,6 +81,11 @@ struct cmn_dir *cmn_dir_find(struct cmn *cmn, const char *uuid)
 		if (!strcmp(cmn->dir[i].uuid, uuid))
 			return &cmn->dir[i];
 	return NULL;
+}
+
+bool cmn_dir_admits(struct cmn *cmn, const char *uuid)
+{
+	return cmn->dir_count < CML_LOGS_MAX || cmn_dir_find(cmn, uuid);
 }
 
 bool cmn_dir_has_state(const struct cmn_dir *dir, uint32_t but_nodeid)
@@ -152,7 +159,7 @@ static void dir_del(struct cmn *cmn, struct cmn_dir *dir, uint32_t nodeid)
 		(dir->node_count - i - 1) * sizeof(dir->has_state[0]));
 	if (--dir->node_count)
 		return;
-	if (cmn_dir_is_full(cmn))
+	if (cmn->dir_count == CML_LOGS_MAX)
 		cmn_pump_at(cmn, cmn->now_ms); /* another log may be waiting for the place */
 	cmn->dir_count--;
 	dir->is_used = false;
@@ -219,19 +226,14 @@ static bool has_orphans(const struct cmn *cmn)
 	return false;
 }
 
-static uint16_t proto_max(const struct cmn *cmn)
-{
-	return cmn->cfg.proto_max ? cmn->cfg.proto_max : WIRE_VERSION;
-}
-
 static void hello_send(struct cmn *cmn)
 {
 	struct wire_msg msg = { .type = WIRE_HELLO };
 	struct wire_hello *hello = &msg.u.hello;
 	uint32_t i;
 
-	hello->proto_min = cmn_usage(cmn)->bars_old_nodes ? PROTOCOL_MANY_LOGS : WIRE_VERSION_MIN;
-	hello->proto_max = proto_max(cmn);
+	hello->proto_min = WIRE_VERSION_MIN;
+	hello->proto_max = WIRE_VERSION;
 	memcpy(hello->boot_id, cmn->cfg.boot_id, 16);
 	memcpy(hello->machine_id, cmn->cfg.machine_id, 16);
 	hello->client = cmn->cfg.client;
@@ -270,7 +272,6 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 	uint32_t i, gone_count = 0;
 	struct cmn_peer *peer;
 
-	cmn_bar_update(cmn, true);
 	cmn_usage_view_ends(cmn);
 	cmn->view_nr = ev->view.nr;
 	cmn->view_since_ms = cmn->now_ms;
@@ -334,7 +335,7 @@ void cmn_hello_update(struct cmn *cmn)
 		hello_send(cmn);
 }
 
-/* Every release accepts a further HELLO, and one serves all logs. */
+/* A further HELLO changes nothing, and one serves all logs. */
 bool cmn_barrier(struct cmn *cmn, uint64_t seq)
 {
 	if (cmn->hello_delivered < seq && cmn->hello_delivered == cmn->hello_sent)
@@ -344,16 +345,30 @@ bool cmn_barrier(struct cmn *cmn, uint64_t seq)
 
 /* ---- HELLO ---- */
 
-static bool speaks(const struct cmn *cmn, const struct wire_hello *hello)
+static bool speaks(const struct wire_hello *hello)
 {
-	return hello->proto_min <= proto_max(cmn) && hello->proto_max >= WIRE_VERSION_MIN;
+	return hello->proto_min <= WIRE_VERSION && hello->proto_max >= WIRE_VERSION_MIN;
+}
+
+/* Returns 0, or CM_E_CLU_VERSION with @err. */
+static int protocol_check(const struct cmn *cmn, const struct cmn_peer *peer, struct cm_errmsg *err)
+{
+	if (speaks(&peer->hello))
+		return 0;
+	if (peer->hello.proto_max < WIRE_VERSION_MIN)
+		cm_err_set(err, "node %u runs a release before " CM_OLDEST_RELEASE ": upgrade it, "
+			   "or stop its cmirrord", peer->nodeid);
+	else
+		cm_err_set(err, "node %u runs a later release, which needs protocol %u: upgrade "
+			   "node %u", peer->nodeid, peer->hello.proto_min, cmn->cfg.nodeid);
+	return CM_E_CLU_VERSION;
 }
 
 bool cmn_is_understood(struct cmn *cmn, uint32_t nodeid)
 {
 	const struct cmn_peer *peer = cmn_peer(cmn, nodeid);
 
-	return !peer || !peer->hello.proto_max || speaks(cmn, &peer->hello);
+	return !peer || !peer->hello.proto_max || speaks(&peer->hello);
 }
 
 const struct wire_hello *cmn_hello_of(struct cmn *cmn, uint32_t nodeid)
@@ -368,32 +383,6 @@ const struct wire_hello *cmn_last_hello_of(struct cmn *cmn, uint32_t nodeid)
 	const struct cmn_peer *peer = cmn_peer(cmn, nodeid);
 
 	return peer && (peer->in_view || peer->left_with_logs) ? &peer->hello : NULL;
-}
-
-uint32_t cmn_version(const struct cmn *cmn)
-{
-	return cmn->version;
-}
-
-/* The highest that all know. Who has no common one takes part in nothing (cmn_check()). */
-static void version_agree(struct cmn *cmn)
-{
-	uint16_t version = proto_max(cmn), was = cmn->version;
-	uint32_t i, oldest = 0;
-
-	for (i = 0; i < CMN_NODES_MAX; i++) {
-		const struct cmn_peer *peer = &cmn->peer[i];
-
-		if (!peer->is_used || !peer->in_view || !speaks(cmn, &peer->hello) ||
-		    peer->hello.proto_max >= version || cmn_is_barred(cmn, peer))
-			continue;
-		version = peer->hello.proto_max;
-		oldest = peer->nodeid;
-	}
-	cmn->version = version;
-	if (version != was && (was || oldest))
-		cmn_journal(cmn, NULL, CMN_LG_INFO, "all nodes speak protocol %u%s", version,
-			    oldest ? "; newer features are off until all nodes are upgraded" : "");
 }
 
 /*
@@ -411,6 +400,7 @@ static void stranger(struct cmn *cmn, const struct wire_msg *msg)
 void cmn_hello_deliver(struct cmn *cmn, const struct wire_msg *msg)
 {
 	struct cmn_peer *peer = cmn_peer(cmn, msg->sender);
+	struct cm_errmsg err;
 	bool is_first;
 
 	if (msg->view != cmn->view_nr || !peer || !peer->in_view)
@@ -423,16 +413,11 @@ void cmn_hello_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	peer->hello = msg->u.hello;
 	peer->has_hello = true;
 	if (is_first) {
-		peer->joins_left = speaks(cmn, &msg->u.hello) ? msg->u.hello.log_count : 0;
-		peer->came_with_logs = peer->joins_left;
+		peer->joins_left = speaks(&msg->u.hello) ? msg->u.hello.log_count : 0;
 		peer->not_returned_since_ms = cmn->now_ms;
 	}
-	if (!speaks(cmn, &msg->u.hello))
-		cmn_journal(
-			cmn, NULL, CMN_LG_ERR,
-			"node %u speaks protocol %u to %u, this one %u to %u: update one of them",
-			msg->sender, msg->u.hello.proto_min, msg->u.hello.proto_max,
-			WIRE_VERSION_MIN, proto_max(cmn));
+	if (protocol_check(cmn, peer, &err))
+		cmn_journal(cmn, NULL, CMN_LG_ERR, "%s", err.text);
 	cmn_settle_check(cmn);
 }
 
@@ -449,9 +434,6 @@ void cmn_settle_check(struct cmn *cmn)
 			return;
 	}
 	cmn->is_settled = true;
-	if (cmn_bar_withdraw(cmn))
-		hello_send(cmn);
-	version_agree(cmn);
 	domains_view_settled(cmn);
 	proxy_view_settled(cmn);
 	for (i = 0; i < cmn->log_end; i++)
@@ -481,7 +463,7 @@ void cmn_join_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	if (msg->u.join.again) {
 		if (msg->view != cmn->view_nr || !peer->joins_left)
 			return;
-		cmn_usage_join(cmn, peer, msg->uuid);
+		cmn_usage_join(cmn, msg->sender, msg->uuid);
 		dir_add(cmn, msg->uuid, msg->sender);
 		if (msg->u.join.has_state)
 			dir_state_set(cmn, msg->uuid, msg->sender, true);
@@ -495,12 +477,12 @@ void cmn_join_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	}
 	if (msg->view != cmn->view_nr)
 		return; /* sent before its sender knew this view: it sends again */
-	if (!cmn_join_is_admitted(cmn, peer, msg->uuid)) {
+	if (!cmn_dir_admits(cmn, msg->uuid)) {
 		if (log && msg->sender == cmn->cfg.nodeid)
 			log->join_sent = false;
 		return;
 	}
-	cmn_usage_join(cmn, peer, msg->uuid);
+	cmn_usage_join(cmn, msg->sender, msg->uuid);
 	is_first = dir_add(cmn, msg->uuid, msg->sender);
 	if (log)
 		cml_join_deliver(log, msg, is_first);
@@ -556,14 +538,8 @@ int cmn_check(const struct cmn *cmn, struct cm_errmsg *err)
 
 		if (!peer->is_used || !peer->in_view || !peer->has_hello)
 			continue;
-		if (!speaks(cmn, &peer->hello)) {
-			cm_err_set(err,
-				   "node %u speaks protocol %u to %u, node %u speaks %u to %u; "
-				   "update one of them",
-				   peer->nodeid, peer->hello.proto_min, peer->hello.proto_max,
-				   cmn->cfg.nodeid, WIRE_VERSION_MIN, proto_max(cmn));
+		if (protocol_check(cmn, peer, err))
 			return CM_E_CLU_VERSION;
-		}
 		if (peer->hello.fencing != cmn->cfg.fencing) {
 			cm_err_set(err,
 				   "node %u and node %u differ in allow_no_fencing; make it the "

@@ -44,13 +44,8 @@ static void domain_send(struct cmn *cmn, uint32_t domain, uint64_t lost_ms)
 {
 	struct wire_msg msg = { .type = WIRE_DOMAIN, .u.domain = { domain, (uint32_t)lost_ms } };
 
-	if (domains_are_spoken(cmn))
+	if (cmn->is_settled)
 		cmn_send(cmn, NULL, &msg);
-}
-
-bool domains_are_spoken(const struct cmn *cmn)
-{
-	return cmn->is_settled && cmn_version(cmn) >= wire_type_version(WIRE_LEG_REPORT);
 }
 
 void domains_view_changed(struct cmn *cmn)

@@ -16,8 +16,6 @@ struct domains {
 	struct domain_map lost_until_ms;	/* decides only what this node sends */
 };
 
-/* All nodes of this view know the messages of the site decision. */
-bool domains_are_spoken(const struct cmn *cmn);
 void domains_view_changed(struct cmn *cmn);
 void domains_view_settled(struct cmn *cmn);
 /* Those of @legs whose entry in @domain counts as lost. */

@@ -49,7 +49,7 @@ void legs_compared(struct cml *log, const struct cmn_event *ev)
 	if (!part->to)
 		*done = 0;
 	if (!(legs_to_compare(log) & leg_bit(part->nr)) || part->from != *done ||
-	    cml_may_ask(log, WIRE_VERSION_MIN, &ignored) || cmn_is_crowded(log->cmn))
+	    cml_may_ask(log, &ignored) || cmn_is_crowded(log->cmn))
 		return;
 	if (ev->len_bytes)
 		legs_missed_send(log, ev->id, ev->buf, ev->len_bytes);

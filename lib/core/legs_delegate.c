@@ -19,14 +19,13 @@ static void summary_send(struct cmn *cmn, enum wire_type type,
 {
 	struct wire_msg msg = { .type = (uint8_t)type, .u.summary = *summary };
 
-	if (cmn_can_serve(cmn) && cmn_version(cmn) >= wire_type_version(type) &&
-	    !cmn_is_crowded(cmn))
+	if (cmn_can_serve(cmn) && !cmn_is_crowded(cmn))
 		cmn_send(cmn, NULL, &msg);
 }
 
 /* ---- the member ---- */
 
-/* This needs no new message, so it also works beside an older release. */
+/* A member that has acknowledged the generation has stored the record. */
 static bool is_acknowledged(const struct cml *log)
 {
 	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)

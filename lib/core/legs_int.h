@@ -120,7 +120,6 @@ struct legs_ticks {
 	uint64_t sent, sent_seq, ordered;
 	uint64_t asked_ms;			/* since when one is owed */
 	bool is_urgent;				/* a batch of clears waits */
-	bool kernel_asks;			/* an older module does not */
 	uint64_t kernel_asked, kernel_done;	/* CMIRROR_A_TICK of the running table */
 };
 
@@ -128,7 +127,7 @@ struct legs_ticks {
 struct legs_barrier {
 	uint32_t flushes, old_flushes;	/* in flight; and from before this generation */
 	uint64_t last_old_flush;
-	bool kernel_has;		/* an older module has none */
+	bool kernel_has;		/* the module of 0.4.0 has none */
 };
 
 struct legs_copied {

@@ -175,16 +175,6 @@ static bool report_try(struct cml *log, uint32_t legs)
 	return false;
 }
 
-/* The same in protocol 4, which has no poll to tell a move of the error. */
-static bool fail_try(struct cml *log, uint32_t legs)
-{
-	if (!log->legs.run.are_equal &&
-	    awaits_kept_leg(log, legs_failing(&log->legs.set, legs_states(log), legs)))
-		return false;
-	legs_change_send(log, WIRE_LEG_FAIL, legs);
-	return true;
-}
-
 void legs_report(struct cml *log)
 {
 	struct legs_member *member = &log->legs.run.member;
@@ -192,7 +182,7 @@ void legs_report(struct cml *log)
 
 	if (!(legs & ~member->refused) || member->report_view == log->cmn->view_nr)
 		return;
-	if (!(domains_are_spoken(log->cmn) ? report_try(log, legs) : fail_try(log, legs)))
+	if (!report_try(log, legs))
 		return;
 	member->report_view = log->cmn->view_nr;
 	member->yielded_ms = 0;

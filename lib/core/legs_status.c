@@ -78,7 +78,7 @@ int cml_may_online(const struct cml *log, uint32_t legs, struct cm_errmsg *err)
 		cm_err_set(err, "the mirror has no such leg");
 		return -EINVAL;
 	}
-	return cml_may_ask(log, WIRE_VERSION_MIN, err);
+	return cml_may_ask(log, err);
 }
 
 int cml_may_offline(const struct cml *log, uint32_t legs, struct cm_errmsg *err)

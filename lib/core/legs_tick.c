@@ -9,8 +9,6 @@
  */
 #include "lib/core/cml_int.h"
 
-#define TICK_PROTOCOL	6u
-#define DEGRADED_MS	30000u	/* an older clvmd tests a failed leg anew in each generation */
 #define HOT_BATCHES	CMIRROR_TICK_BATCHES	/* a crash must find a recent generation too */
 
 bool legs_are_settled(const struct cml *log)
@@ -43,14 +41,13 @@ void legs_tick_kernel_start(struct cml *log)
 {
 	struct legs_ticks *ticks = &log->legs.ticks;
 
-	ticks->kernel_asked = ticks->kernel_done = ticks->kernel_asks && cml_has_legs(log);
+	ticks->kernel_asked = ticks->kernel_done = cml_has_legs(log);
 }
 
 void legs_tick_kernel_look(struct cml *log, const struct kmod_look *look)
 {
 	struct legs_ticks *ticks = &log->legs.ticks;
 
-	ticks->kernel_asks = look->tick;
 	if (log->km.luid != look->luid || !(look->ask & CMIRROR_ASK_TICK))
 		return;
 	if (look->tick != ticks->kernel_asked)
@@ -87,7 +84,7 @@ void legs_tick_delivered(struct cml *log)
 	tick->is_only_change = tick->is_uncommitted = true;
 	tick->serves = log->legs.ticks.ordered;
 	/* All members must agree on this, and the state transfer does not carry it. */
-	tick->allows_claims = cmn_version(log->cmn) >= TICK_PROTOCOL;
+	tick->allows_claims = true;
 	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
 		tick->allows_claims &= !mem->is_used || mem->is_whole;
 }
@@ -117,15 +114,6 @@ static bool is_needed(const struct cml *log)
 	return legs_tick_is_owed(log) || (cml_is_coordinator(log) && legs_copied_await_tick(log));
 }
 
-/* An older module or cmirrord clears its dirty bits without asking. */
-static bool is_periodic(const struct cml *log)
-{
-	if (!cml_has_legs(log) || !log->cmn->cfg.leg_tick_ms)
-		return false;
-	return (log->km.luid && !log->legs.ticks.kernel_asks) ||
-	       (cml_is_coordinator(log) && cmn_version(log->cmn) < TICK_PROTOCOL);
-}
-
 uint64_t legs_tick_due_ms(const struct cml *log)
 {
 	const struct leg_states *states = legs_states(log);
@@ -138,9 +126,7 @@ uint64_t legs_tick_due_ms(const struct cml *log)
 	if (states->joining)	/* a new generation would start the join again */
 		return UINT64_MAX;
 	if (!is_needed(log))
-		return is_periodic(log) ? commit_ms + log->cmn->cfg.leg_tick_ms : UINT64_MAX;
-	if (states->live != leg_set_all(&log->legs.set) && cmn_version(log->cmn) < TICK_PROTOCOL)
-		return commit_ms + DEGRADED_MS;
+		return UINT64_MAX;
 	if (log->legs.ticks.is_urgent)
 		return 0;
 	/* It is worth waiting only for more copies. */

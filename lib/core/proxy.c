@@ -252,8 +252,7 @@ static void relay_send(struct cmn *cmn)
 	struct proxy *proxy = &cmn->proxy;
 
 	memcpy(msg.u.witness_relay.nodeid, proxy->stopped, sizeof(proxy->stopped));
-	if (!proxy->has_gap && cmn_version(cmn) >= wire_type_version(msg.type) &&
-	    !buf_is_zero(msg.u.witness_relay.nodeid, sizeof(proxy->stopped)))
+	if (!proxy->has_gap && !buf_is_zero(msg.u.witness_relay.nodeid, sizeof(proxy->stopped)))
 		cmn_send(cmn, NULL, &msg);
 }
 
@@ -381,8 +380,7 @@ static void member_pump(struct cmn *cmn)
 		notes_adopt(cmn);
 	if (proxy->wants_proofs)
 		absent_proxies_pump(cmn);
-	if (!proxy->is_started || !proxy->is_due || proxy->is_sending ||
-	    cmn_version(cmn) < wire_type_version(WIRE_WITNESS))
+	if (!proxy->is_started || !proxy->is_due || proxy->is_sending || !cmn->prev_view)
 		return;
 	if (proxy->is_round_due)
 		round_announce(cmn);

@@ -31,7 +31,7 @@ void pv_error_send(struct cmn *cmn, uint32_t place)
 	struct wire_msg msg = { .type = WIRE_PV_TESTED,
 				.u.pv_tested = { .pv = place, .poll = WIRE_PV_UNASKED } };
 
-	if (!place || !cmn->view_nr || cmn_version(cmn) < wire_type_version(msg.type))
+	if (!place || !cmn->prev_view)
 		return;
 	for (uint32_t i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i])

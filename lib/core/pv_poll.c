@@ -26,8 +26,7 @@ static struct pv_poll *poll_get(struct cmn *cmn, uint32_t pv)
 const struct pv_poll *pv_poll_ask(struct cmn *cmn, uint32_t pv, uint64_t since_ms)
 {
 	struct wire_msg msg = { .type = WIRE_PV_POLL, .u.pv_poll.pv = pv };
-	bool is_spoken = cmn_version(cmn) >= wire_type_version(msg.type);
-	struct pv_poll *poll = pv && is_spoken ? poll_get(cmn, pv) : NULL;
+	struct pv_poll *poll = pv && cmn->prev_view ? poll_get(cmn, pv) : NULL;
 
 	if (!poll)
 		return NULL;

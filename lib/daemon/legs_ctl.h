@@ -66,7 +66,6 @@ struct leg_domains legs_placement_map(const struct legs_placement *placement,
  */
 struct log_survey {
 	uint32_t format;	/* of a running or unclean log; 0 = it is clean or new */
-	uint32_t protocol;	/* that all nodes speak */
 	bool is_running;	/* on some node */
 	bool has_record;	/* some copy has a leg record */
 	bool is_degraded;	/* in the newest record, some leg has failed or is rebuilding */

@@ -79,7 +79,6 @@ static const struct field report_fields[] = {
 
 static const struct field survey_fields[] = {
 	SURVEY("log_format", format, UINT32_MAX),
-	SURVEY("protocol", protocol, UINT32_MAX),
 	SURVEY("running", is_running, 1),
 	SURVEY("leg_record", has_record, 1),
 	SURVEY("degraded", is_degraded, 1),

@@ -16,7 +16,7 @@
 #define SCRUB_TEXT_BYTES	396U	/* what a request of clvmd has room for */
 #define SCRUB_ZONES		16U
 #define SCRUB_DAY_S		86400U
-/* In a source_id: that leg overrules a majority. An older release then only checks. */
+/* In a source_id: that leg overrules a majority. */
 #define SCRUB_SOURCE_NAMED	(1ULL << 32)
 
 enum scrub_action { SCRUB_NONE, SCRUB_CHECK, SCRUB_REPAIR, SCRUB_CANCEL, SCRUB_ACTION_COUNT };

@@ -43,7 +43,7 @@ struct kmod_look {
 	int flush_error;
 	uint32_t failed_legs, joined_legs;	/* log format 2 */
 	int32_t leg_error[LEGS_MAX];		/* of failed_legs; 0 = unknown */
-	uint64_t tick;				/* 0 = an older module */
+	uint64_t tick;
 	bool has_barriers;			/* 0.4.0 has none */
 	uint64_t barrier;			/* that is passed, or 0 */
 	uint64_t wanted_region;			/* with CMIRROR_ASK_REGION */

@@ -15,9 +15,8 @@
  * end. doc/internals/wire-format.md has the tables, doc/internals/protocol.md the meaning; test/abi
  * holds golden messages.
  *
- * Versions. HELLO names the range that its sender speaks; all nodes of a view speak the highest
- * version common to them. The version in a header is that in which the type came into being, or got
- * its present layout: what both of two releases know looks the same from either. The header and the
+ * Versions. HELLO names the range that its sender speaks, and nodes without a common version ignore
+ * each other. The version in a header is that in which the type got its layout. The header and the
  * first eight fields of HELLO never change: two nodes of any versions can tell each other what they
  * speak.
  *
@@ -36,8 +35,8 @@
 
 #define WIRE_MAGIC		0x6D774D63u	/* bytes "cMwm" */
 #ifndef WIRE_VERSION	/* given only to build the daemon of another release for a test */
-#define WIRE_VERSION_MIN	1u
-#define WIRE_VERSION		6u	/* what each has brought: doc/internals/protocol.md */
+#define WIRE_VERSION_MIN	6u
+#define WIRE_VERSION		6u
 #endif
 #define WIRE_HDR_BYTES		32u
 #define WIRE_UUID_BYTES		129u		/* with the NUL, in memory */
@@ -77,7 +76,7 @@ struct wire_hello {
 	uint8_t machine_id[16];
 	uint8_t client;			/* enum wire_client */
 	uint8_t fencing;		/* enum wire_fencing; differing values are refused */
-	uint32_t features;		/* 0 in version 1 */
+	uint32_t features;		/* 0 */
 	bool has_node_lock;		/* holds its own node lock; sent again when that changes */
 	uint32_t log_count;		/* JOINs with again = true that follow in this view */
 	uint64_t prev_view;		/* the last view that settled here; 0 = just started */

@@ -10,6 +10,11 @@
 
 /* ---- in range? The same for both directions. ---- */
 
+static bool version_ok(uint8_t version)
+{
+	return version >= WIRE_TABLES_VERSION_MIN && version <= WIRE_TABLES_VERSION;
+}
+
 static bool slot_ok(const struct disk_slot *slot)
 {
 	return slot->state == DISK_SLOT_FREE ||
@@ -66,8 +71,8 @@ static bool tables_ok(const struct wire_tables *tables)
 			return false;
 	if (tables->version >= 3 && !leg_states_ok(&tables->legs, leg_bit(LEGS_MAX) - 1))
 		return false;
-	return tables->version && tables->version <= WIRE_TABLES_VERSION &&
-	       !(tables->sb_flags & ~TABLES_FLAGS) && has_member(tables, tables->coordinator);
+	return version_ok(tables->version) && !(tables->sb_flags & ~TABLES_FLAGS) &&
+	       has_member(tables, tables->coordinator);
 }
 
 /* ---- out ---- */
@@ -80,7 +85,7 @@ static void slot_put(const struct disk_slot *slot, struct buf_wr *wr)
 	wr_bytes(wr, slot->boot_id, sizeof(slot->boot_id));
 }
 
-static void member_put(const struct wire_member *member, uint8_t version, struct buf_wr *wr)
+static void member_put(const struct wire_member *member, struct buf_wr *wr)
 {
 	wr_u32(wr, member->nodeid);
 	wr_u64(wr, member->join_seq);
@@ -92,8 +97,7 @@ static void member_put(const struct wire_member *member, uint8_t version, struct
 	wr_u32(wr, member->gen);
 	wr_u64(wr, member->legs_hash);
 	wr_u64(wr, member->resume_epoch);
-	if (version >= 2)
-		wr_u8(wr, member->is_log_failed);
+	wr_u8(wr, member->is_log_failed);
 }
 
 static void claim_put(const struct wire_claim *claim, uint8_t version, struct buf_wr *wr)
@@ -128,11 +132,11 @@ size_t wire_tables_encode(const struct wire_tables *tables, uint8_t *buf)
 		slot_put(&tables->slot[i], &wr);
 	wr_u8(&wr, (uint8_t)tables->member_count);
 	for (i = 0; i < tables->member_count; i++)
-		member_put(&tables->member[i], tables->version, &wr);
+		member_put(&tables->member[i], &wr);
 	wr_u8(&wr, (uint8_t)tables->claim_count);
 	for (i = 0; i < tables->claim_count; i++)
 		claim_put(&tables->claim[i], tables->version, &wr);
-	for (i = 0; tables->version >= 2 && i < WIRE_TABLES_SLOTS; i++)
+	for (i = 0; i < WIRE_TABLES_SLOTS; i++)
 		wr_u32(&wr, tables->keeper[i]);
 	if (tables->version >= 3) {
 		leg_states_put(&tables->legs, &wr);
@@ -154,7 +158,7 @@ static void slot_get(struct wire_rd *rd, struct disk_slot *slot)
 	rd_bytes(&rd->rd, slot->boot_id, sizeof(slot->boot_id));
 }
 
-static void member_get(struct wire_rd *rd, uint8_t version, struct wire_member *member)
+static void member_get(struct wire_rd *rd, struct wire_member *member)
 {
 	member->nodeid = rd_u32(&rd->rd);
 	member->join_seq = rd_u64(&rd->rd);
@@ -166,7 +170,7 @@ static void member_get(struct wire_rd *rd, uint8_t version, struct wire_member *
 	member->gen = rd_u32(&rd->rd);
 	member->legs_hash = rd_u64(&rd->rd);
 	member->resume_epoch = rd_u64(&rd->rd);
-	member->is_log_failed = version >= 2 && wire_get_bool(rd);
+	member->is_log_failed = wire_get_bool(rd);
 }
 
 static void claim_get(struct wire_rd *rd, uint8_t version, struct wire_claim *claim)
@@ -203,21 +207,21 @@ int wire_tables_decode(const uint8_t *buf, size_t len_bytes, struct wire_tables 
 	if (!len_bytes)
 		return CM_E_WIRE_SHORT;
 	tables->version = rd_u8(&rd.rd);
-	if (!tables->version || tables->version > WIRE_TABLES_VERSION)
+	if (!version_ok(tables->version))
 		return CM_E_WIRE_VERSION;
 	head_get(&rd, tables);
 	tables->member_count = rd_u8(&rd.rd);
 	if (!rd_failed(&rd.rd) && (!tables->member_count || tables->member_count > WIRE_NODES_MAX))
 		return CM_E_WIRE_FIELD;
 	for (i = 0; i < tables->member_count; i++)
-		member_get(&rd, tables->version, &tables->member[i]);
+		member_get(&rd, &tables->member[i]);
 	tables->claim_count = rd_u8(&rd.rd);
 	if (tables->claim_count > WIRE_CLAIMS_MAX)
 		return CM_E_WIRE_FIELD;
 	for (i = 0; i < tables->claim_count; i++)
 		claim_get(&rd, tables->version, &tables->claim[i]);
 	for (i = 0; i < WIRE_TABLES_SLOTS; i++)
-		tables->keeper[i] = tables->version >= 2 ? rd_u32(&rd.rd) : 0;
+		tables->keeper[i] = rd_u32(&rd.rd);
 	memset(&tables->legs, 0, sizeof(tables->legs));
 	if (tables->version >= 3)
 		leg_states_get(&rd.rd, &tables->legs);

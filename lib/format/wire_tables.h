@@ -8,10 +8,10 @@
  *	WIRE_TABLES_SLOTS times   u8 state, u32 nodeid, 16 bytes machine id, 16 bytes boot id
  *	u8 count of members, then each member as struct wire_member
  *	u8 count of claims, then each claim as struct wire_claim
- *	from version 2 on, for each slot   u32 keeper
+ *	for each slot   u32 keeper
  *	in version 3   the leg states, bool is_committed, has_unknown_copies, are_legs_equal
  *
- * doc/internals/wire-format.md has the offsets; test/abi/golden/wire/tables.hex is an example.
+ * doc/internals/wire-format.md has the offsets; test/abi/golden/wire/tables_v3.hex is an example.
  *
  * Pure: no I/O, no allocation. Any thread.
  */
@@ -21,7 +21,8 @@
 #include "lib/format/legs.h"
 #include "lib/format/wire.h"
 
-#define WIRE_TABLES_VERSION	3u	/* 2: keeper, is_log_failed; 3: log format 2 only */
+#define WIRE_TABLES_VERSION_MIN	2u	/* of a log without leg states */
+#define WIRE_TABLES_VERSION	3u
 #define WIRE_TABLES_SLOTS	DISK_SLOTS_MAX
 #define WIRE_CLAIMS_MAX		(2u * WIRE_NODES_MAX)
 #define WIRE_CLAIM_BYTES	(WIRE_CLAIM_REGIONS_MAX / 8u)
@@ -34,7 +35,7 @@ struct wire_member {
 	uint32_t gen;			/* as in its JOIN */
 	uint64_t legs_hash;
 	uint64_t resume_epoch;		/* merge_epoch its kernel has resumed at */
-	bool is_log_failed;		/* from version 2 on, else false */
+	bool is_log_failed;
 };
 
 /* A claim that is granted. */
@@ -47,7 +48,7 @@ struct wire_claim {
 };
 
 struct wire_tables {
-	uint8_t version;		/* 1..WIRE_TABLES_VERSION: what the joiner can read */
+	uint8_t version;		/* 2, or 3 with leg states */
 	uint64_t oos_gen, oos_durable, merge_epoch, epoch;
 	uint32_t sb_flags;		/* DISK_SB_F_* */
 	uint32_t coordinator;		/* a member */
@@ -56,7 +57,7 @@ struct wire_tables {
 	struct wire_member member[WIRE_NODES_MAX];
 	uint32_t claim_count;		/* 0..WIRE_CLAIMS_MAX */
 	struct wire_claim claim[WIRE_CLAIMS_MAX];
-	/* Core logs: who has all marks of the dead node of a slot; 0 = nobody, and in version 1 */
+	/* Core logs: who has all marks of the dead node of a slot; 0 = nobody */
 	uint32_t keeper[WIRE_TABLES_SLOTS];
 	/* Zero before version 3. */
 	struct leg_states legs;
@@ -77,7 +78,7 @@ size_t wire_tables_encode(const struct wire_tables *tables, uint8_t *buf);
  *
  * Returns 0, or
  *   CM_E_WIRE_SHORT    ends in the middle of a field
- *   CM_E_WIRE_VERSION  outside 1..WIRE_TABLES_VERSION
+ *   CM_E_WIRE_VERSION  neither 2 nor 3
  *   CM_E_WIRE_LEN      bytes left over
  *   CM_E_WIRE_FIELD    a field out of its range as said at the structs, a slot state that does not
  *                      exist, a slot in use without a node id, an unknown flag

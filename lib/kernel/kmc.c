@@ -24,7 +24,6 @@ struct kmc {
 	struct mnl_socket *sock;
 	uint32_t port;
 	uint16_t family;
-	uint16_t version;		/* agreed with the module */
 	int watch_error;
 	bool has_lost_push;		/* the module may know less than the core believes */
 	uint32_t seq;
@@ -306,23 +305,13 @@ static int family_find(struct kmc *kmc)
 	return family ? 0 : -ENOENT;
 }
 
-static int version_note(const struct nlmsghdr *nlh, void *ctx)
-{
-	struct kmc *kmc = ctx;
-	struct attrs attrs;
-
-	attrs_get(nlh, &attrs);
-	(void)bytes_of(attrs.at[CMIRROR_A_VERSION], &kmc->version, sizeof(kmc->version));
-	return 0;
-}
-
 static int bind_module(struct kmc *kmc)
 {
 	struct nlmsghdr *nlh = cmd_begin(kmc, kmc->family, CMIRROR_CMD_BIND, NLM_F_ACK);
 
 	mnl_attr_put_u16(nlh, CMIRROR_A_VERSION_MIN, CMIRROR_VERSION_MIN);
 	mnl_attr_put_u16(nlh, CMIRROR_A_VERSION_MAX, CMIRROR_VERSION);
-	return cmd_end(kmc, nlh, version_note, kmc);
+	return cmd_end(kmc, nlh, NULL, NULL);
 }
 
 static void option_set(struct kmc *kmc, int option)
@@ -358,6 +347,10 @@ static void open_err_set(const struct kmc *kmc, int r, struct cm_errmsg *err)
 	case -EPERM:
 		cm_err_set(err, "module dm-log-cmirror: must be run as root");
 		break;
+	case -EPROTONOSUPPORT:
+		cm_err_set(err, "the loaded module dm-log-cmirror is of an incompatible release: "
+			   "install cmirror-dkms of this release, and reboot");
+		break;
 	default:
 		cm_err_set(err, "module dm-log-cmirror: %s",
 			   kmc->why[0] ? kmc->why : cm_strerror(r));
@@ -390,11 +383,6 @@ void kmc_close(struct kmc *kmc)
 	if (kmc->sock)
 		(void)mnl_socket_close(kmc->sock);
 	free(kmc);
-}
-
-bool kmc_has_legs(const struct kmc *kmc)
-{
-	return kmc->version >= 2;
 }
 
 int kmc_fd(const struct kmc *kmc)
@@ -630,7 +618,7 @@ int kmc_watch(struct kmc *kmc, int fd)
 	struct nlmsghdr *nlh;
 
 	/* Without a WATCH, balancing stays off after a membership change. */
-	if (kmc->version < 2 || kmc->has_lost_push)
+	if (kmc->has_lost_push)
 		return 0;
 	nlh = cmd_begin(kmc, kmc->family, CMIRROR_CMD_WATCH, NLM_F_ACK);
 	mnl_attr_put_u32(nlh, CMIRROR_A_FD, (uint32_t)fd);
@@ -644,9 +632,8 @@ static int mode_send(struct kmc *kmc, uint64_t luid, uint8_t mode, bool oos_dura
 
 	mnl_attr_put_u8(nlh, CMIRROR_A_MODE, mode);
 	mnl_attr_put_u8(nlh, CMIRROR_A_OOS_DURABLE, oos_durable);
-	if (kmc->version >= 2)	/* an older module refuses attributes that it does not know */
-		mnl_attr_put_u8(nlh, CMIRROR_A_BALANCE,
-				balance && !kmc->watch_error && !kmc->has_lost_push);
+	mnl_attr_put_u8(nlh, CMIRROR_A_BALANCE,
+			balance && !kmc->watch_error && !kmc->has_lost_push);
 	return inst_end(kmc, nlh);
 }
 

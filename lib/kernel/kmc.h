@@ -53,8 +53,6 @@ struct kmc_slot {
  */
 int kmc_open(struct kmc **out, struct cm_errmsg *err) CM_MUST_CHECK;
 void kmc_close(struct kmc *kmc);
-/* Can the module run log format 2? */
-bool kmc_has_legs(const struct kmc *kmc);
 /* Readable when there are NEWS. */
 int kmc_fd(const struct kmc *kmc);
 /* Text of the last error, or "". Valid until the next call. */

@@ -48,7 +48,7 @@ int ksnap_events(struct ksnap *ksnap, struct csnap_event events[CSNAP_EVENTS_MAX
 int ksnap_connect(struct ksnap *ksnap, int fd) CM_MUST_CHECK;
 /* Has the effect of CSNAP_INVALID, without a server. Only once the invalidation is durable. */
 int ksnap_invalidate(struct ksnap *ksnap) CM_MUST_CHECK;
-/* Sets the flags CSNAP_MODE_*. -ENOTTY from an older module. */
+/* Sets the flags CSNAP_MODE_*. */
 int ksnap_mode(struct ksnap *ksnap, uint32_t mode);
 int ksnap_state(struct ksnap *ksnap, struct csnap_state *state) CM_MUST_CHECK;
 

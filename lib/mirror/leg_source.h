@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * leg_source.h - which legs may become the source of a copy. The kernel, older releases and plain
- * LVM all copy from the first current leg, so a source is chosen by reordering the legs.
+ * leg_source.h - which legs may become the source of a copy. The kernel and plain LVM
+ * both copy from the first current leg, so a source is chosen by reordering the legs.
  * Masks are of mir->leg. Reads no device.
  */
 #ifndef CM_MIRROR_LEG_SOURCE_H

@@ -72,10 +72,6 @@ int report_get(const struct report_ask *ask, struct report *report, struct cm_er
 	struct report_targets *targets = NULL;
 	int r = cmirrord_ask(ask, &reply, err);
 
-	if (r == -EINVAL) {
-		cm_err_set(err, "cmirrord runs an older release: systemctl restart cmirrord");
-		r = -EPROTO;
-	}
 	/* A fork costs much more once the report is in memory. An idle node needs none. */
 	if (!r && ask->is_brief && reply.count && object_number(reply.object, "logs"))
 		targets = report_targets_read(ask);

@@ -237,7 +237,7 @@ struct report {
 	bool lacks_clvmd;		/* in a cluster */
 	char proxy_for[11 * REPORT_MEMBERS_MAX];	/* node ids, with commas between */
 	bool has_proxy_gap;		/* it has had no memory for the witnesses of another node */
-	uint32_t cluster_logs, cluster_logs_max;	/* 0 from an older release */
+	uint32_t cluster_logs, cluster_logs_max;
 	bool is_kernel_silent;		/* device-mapper has not described all mirrors in time */
 	uint32_t protocol, protocol_max;	/* that all nodes speak; that this one could */
 	uint32_t orphan_count;		/* mirrors of a former cmirrord that are not back yet */

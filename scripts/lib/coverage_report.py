@@ -36,7 +36,7 @@ def run(*command: str | Path) -> str:
 def programs(build: Path) -> list[Path]:
     """Without the daemons that pose as other releases."""
     return [path for folder in ('daemons', 'tools', 'test') for path in (build / folder).rglob('*')
-            if path.parent.name not in ('older', 'other') and path.is_file()
+            if path.parent.name != 'other' and path.is_file()
             and os.access(path, os.X_OK) and b'__llvm_covmap' in path.read_bytes()]
 
 

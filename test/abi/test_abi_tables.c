@@ -20,11 +20,9 @@
 
 static struct wire_tables got;	/* large */
 
-static const struct {
-	const char *file;
-	uint32_t member_bytes;
-} versions[] = { { NULL, 0 }, { "wire/tables.hex", 37 }, { "wire/tables_v2.hex", 38 },
-		 { "wire/tables_v3.hex", 38 } };
+#define MEMBER_BYTES 38u
+
+static const char *const files[] = { [2] = "wire/tables_v2.hex", [3] = "wire/tables_v3.hex" };
 
 static void sample(struct wire_tables *tables, uint8_t version)
 {
@@ -51,13 +49,13 @@ static void sample(struct wire_tables *tables, uint8_t version)
 		.resume_epoch = 0xa1a2a3a4a5a6a7a8u };
 	tables->member[1] = (struct wire_member){
 		.nodeid = OTHER, .join_seq = 2, .client = WIRE_CLIENT_KMOD,
-		.is_presuspended = true, .is_replay = true, .is_log_failed = version >= 2 };
+		.is_presuspended = true, .is_replay = true, .is_log_failed = true };
 	tables->claim_count = 1;
 	tables->claim[0] = (struct wire_claim){
 		.id = 0x6162636465666768u, .nodeid = COORDINATOR, .lo = 0x515200, .hi = 0x515300 };
 	tables->claim[0].out[0] = 0x80;
 	memset(tables->claim[0].out + 1, 1, WIRE_CLAIM_BYTES - 1);
-	tables->keeper[2] = version >= 2 ? OTHER : 0;
+	tables->keeper[2] = OTHER;
 	tables->claim[0].is_exclusive = tables->has_unknown_copies = tables->are_legs_equal = true;
 	tables->legs = sample_legs;
 }
@@ -82,7 +80,7 @@ static void test_image(const struct golden *image, uint8_t version)
 	OK(encodes_to(&got, image), "encode of decode");
 	OK(got.member[1].is_replay && !got.member[0].is_replay &&
 	   got.claim[0].lo == tables.claim[0].lo && got.coordinator == COORDINATOR &&
-	   got.slot[1].nodeid == OTHER && got.member[1].is_log_failed == (version >= 2) &&
+	   got.slot[1].nodeid == OTHER && got.member[1].is_log_failed &&
 	   got.keeper[2] == tables.keeper[2] && !got.keeper[1],
 	   "members, claims, slots and keepers are in their places");
 }
@@ -139,11 +137,10 @@ static void is_refused(struct golden *image, size_t off, uint8_t byte, int want,
 static void test_fields(struct golden *image, uint8_t version)
 {
 	uint8_t *member = image->bytes + COUNT_OFF + 1;
-	uint32_t member_bytes = versions[version].member_bytes;
-	uint32_t claims_off = COUNT_OFF + 1 + 2 * member_bytes; /* of their count */
+	uint32_t claims_off = COUNT_OFF + 1 + 2 * MEMBER_BYTES; /* of their count */
 	uint8_t other[4];
 
-	is_refused(image, 0, 0, CM_E_WIRE_VERSION, "version 0");
+	is_refused(image, 0, 1, CM_E_WIRE_VERSION, "version 1");
 	is_refused(image, 0, WIRE_TABLES_VERSION + 1, CM_E_WIRE_VERSION, "a later version");
 	is_refused(image, 33, 4, CM_E_WIRE_FIELD, "an unknown flag");
 	is_refused(image, 37, 0, CM_E_WIRE_FIELD, "a coordinator that is no member");
@@ -155,10 +152,10 @@ static void test_fields(struct golden *image, uint8_t version)
 	is_refused(image, claims_off, WIRE_CLAIMS_MAX + 1, CM_E_WIRE_FIELD, "too many claims");
 	is_refused(image, claims_off + 1 + 12 + 2, 0x53, CM_E_WIRE_FIELD, "an empty claim");
 	is_refused(image, claims_off + 1 + 12 + 2, 0x50, CM_E_WIRE_FIELD, "a claim too long");
-	memcpy(other, member + member_bytes, sizeof(other));
-	memcpy(member + member_bytes, member, sizeof(other));
+	memcpy(other, member + MEMBER_BYTES, sizeof(other));
+	memcpy(member + MEMBER_BYTES, member, sizeof(other));
 	is_refused(image, 0, version, CM_E_WIRE_FIELD, "a member twice");
-	memcpy(member + member_bytes, other, sizeof(other));
+	memcpy(member + MEMBER_BYTES, other, sizeof(other));
 	IS_INT(wire_tables_decode(image->bytes, image->len_bytes, &got), 0, "all as it was");
 }
 
@@ -167,9 +164,9 @@ int main(void)
 	struct golden image;
 	uint8_t version;
 
-	for (version = 1; version <= WIRE_TABLES_VERSION; version++) {
+	for (version = WIRE_TABLES_VERSION_MIN; version <= WIRE_TABLES_VERSION; version++) {
 		printf("# version %u\n", version);
-		image = golden_read(versions[version].file);
+		image = golden_read(files[version]);
 		test_image(&image, version);
 		test_lengths(&image);
 		test_wrong_bytes(&image);

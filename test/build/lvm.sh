@@ -57,8 +57,6 @@ like 'descendants of a command get plain LVM' \
 	"$(CHILD='CHILD= lvm lvremove --help; :' lvm lvresize 2>&1)" "$help"
 is 'but not after it has ended' \
 	"$(CMIRROR_COMMAND_PID=$(sh -c 'echo $$') lvm lvremove)" '<lvremove>'
-cp /bin/sh clvmd
-like 'an older clvmd gets plain LVM' "$(./clvmd -c 'lvm lvremove --help; :' 2>&1)" "$help"
 
 printf '%s\n' "#!$dir/sbin/lvm" "lvremove 'a b' \"\" c#d # e" '' formats /x/vgck exit vgck > script
 chmod +x script

@@ -21,6 +21,18 @@ static uint32_t mirror_of(const struct cml *log)
 	return (uint32_t)strtoul(cml_uuid(log) + strlen(FLEET_UUID_PREFIX), NULL, 10);
 }
 
+static void hello_age(uint8_t *buf, size_t len_bytes, uint16_t protocol)
+{
+	struct wire_msg msg;
+
+	CM_ASSERT(!wire_decode(buf, len_bytes, &msg));
+	if (msg.type != WIRE_HELLO)
+		return;
+	msg.u.hello.proto_min = 1;
+	msg.u.hello.proto_max = protocol;
+	CM_ASSERT(wire_encode(&msg, buf) == len_bytes);
+}
+
 static void job_add(struct fleet_node *node, const struct cmn_effect *fx)
 {
 	struct fleet *fleet = node->fleet;
@@ -31,6 +43,8 @@ static void job_add(struct fleet_node *node, const struct cmn_effect *fx)
 	*job = (struct fleet_job){ .node = node, .fx = *fx };
 	if (msg_bytes)
 		memcpy(job->msg, fx->buf, msg_bytes);
+	if (msg_bytes && node->old_protocol)
+		hello_age(job->msg, msg_bytes, node->old_protocol);
 	fleet->queued_bytes[node->nodeid] += msg_bytes;
 	*(fleet->first ? &fleet->last->next : &fleet->first) = job;
 	fleet->last = job;
@@ -279,29 +293,29 @@ void fleet_daemon_start(struct fleet *fleet, uint32_t nodeid)
 	fleet_settle(fleet);
 }
 
-static void node_start(struct fleet *fleet, uint32_t nodeid, uint16_t proto_max)
+static void node_start(struct fleet *fleet, uint32_t nodeid, uint16_t old_protocol)
 {
 	struct fleet_node *node = &fleet->node[nodeid];
 	struct cmn_config config;
 
 	cmn_config_defaults(&config);
 	config.nodeid = nodeid;
-	config.proto_max = proto_max;
 	if (fleet->shape.has_no_pool)
 		config.pool_pages = 0;
 	config.boot_id[0] = config.machine_id[0] = (uint8_t)nodeid;
 	config.boot_id[1] = (uint8_t)fleet->view_nr;
 	config.usage = &node->usage;
 	*node = (struct fleet_node){ .fleet = fleet, .nodeid = nodeid, .deadline_ms = UINT64_MAX,
-				     .config = config, .is_up = true };
+				     .config = config, .is_up = true,
+				     .old_protocol = old_protocol };
 	node->table = calloc(fleet->shape.mirror_count, sizeof(*node->table));
 	CM_ASSERT(node->table && !cmn_create(&config, &node->cmn));
 }
 
-void fleet_reboot(struct fleet *fleet, uint32_t nodeid, uint16_t proto_max)
+void fleet_reboot(struct fleet *fleet, uint32_t nodeid, uint16_t old_protocol)
 {
 	fleet_kill(fleet, nodeid);
-	node_start(fleet, nodeid, proto_max);
+	node_start(fleet, nodeid, old_protocol);
 	fleet_view_begin(fleet);
 	fleet_settle(fleet);
 }

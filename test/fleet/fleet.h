@@ -62,8 +62,8 @@ void fleet_view_begin(struct fleet *fleet);
 void fleet_crowd(struct fleet *fleet, uint32_t nodeid, size_t more_bytes);
 /* The node loses its power and is fenced at once; the others merge its slots. */
 void fleet_kill(struct fleet *fleet, uint32_t nodeid);
-/* The same, and it returns without mirrors. @proto_max is that of cmn_config. */
-void fleet_reboot(struct fleet *fleet, uint32_t nodeid, uint16_t proto_max);
+/* The same, and it returns without mirrors. Its HELLO names @old_protocol, unless that is 0. */
+void fleet_reboot(struct fleet *fleet, uint32_t nodeid, uint16_t old_protocol);
 /* Only the daemon dies. Its successor has orphans until fleet_replay() has joined their logs. */
 void fleet_daemon_kill(struct fleet *fleet, uint32_t nodeid);
 void fleet_daemon_start(struct fleet *fleet, uint32_t nodeid);

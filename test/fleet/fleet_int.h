@@ -19,6 +19,7 @@ struct fleet_node {
 	struct fleet_table *table;	/* by mirror */
 	struct cmn_config config;
 	struct cmn_usage usage;
+	uint16_t old_protocol;
 	bool is_up;		/* its kernel */
 	bool wants_proof[CMN_NODES_MAX + 1];	/* of a node that is up */
 	uint64_t deadline_ms;

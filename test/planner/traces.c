@@ -690,9 +690,11 @@ static void domains(void)
 	begin(1);
 	*placement = (struct legs_placement){ .id = { 11, 12 } };
 	node.stamp++;
-	STARTS(DOMAINS, 10, "", "not with an older cmirrord");
-	node.model.protocol = 5;
-	STARTS(DOMAINS, 20, "10", "once after its upgrade");
+	node.cmirrord_hangs = true;
+	node.model.has_cmirrord = false;
+	STARTS(DOMAINS, 10, "", "not without cmirrord");
+	node.cmirrord_hangs = false;
+	STARTS(DOMAINS, 20, "10", "once when it answers");
 	memset(&placement->domains, 1, sizeof(placement->domains));
 	node.stamp++;
 	STARTS(DOMAINS, 60, "25.4", "once after a change of the tags");

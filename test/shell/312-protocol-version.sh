@@ -25,15 +25,15 @@ mirror data 16M
 wait_sync vg/data
 on 3 lvchange -aln vg/data
 replace cmirrord $other/cmirrord
-wait_for 20 "the status of node 1" says 1 'WARNING: n3 speaks protocol 7 to 7, .* update'
-wait_for 20 "the status of node 3" says 3 'WARNING: n[12] speaks protocol 1 to 6, .* update'
-refused 1 'n1: n3 speaks protocol 7 to 7, n1 speaks 1 to 6; update' \
+wait_for 20 "the status of node 1" says 1 'WARNING: n3 runs a later release.* upgrade n1'
+wait_for 20 "the status of node 3" says 3 'WARNING: n[12] runs a release before'
+refused 1 'n1: n3 runs a later release, which needs protocol 7: upgrade n1' \
 	lvcreate -y -m1 -L 16M -n x vg
 # All nodes refuse, and the command shows one reason.
-refused 3 'n1: n3 speaks protocol 7 to 7, n1 speaks 1 to 6; update' \
+refused 3 'n1: n3 runs a later release, which needs protocol 7: upgrade n1' \
 	lvcreate -y -m1 -L 16M -n x vg
 check_gone vg/x
-refused 2 'n3: n[12] speaks protocol 1 to 6, n3 speaks 7 to 7; update' lvchange -asy vg/data
+refused 2 'n3: n[12] runs a release before .*: upgrade it' lvchange -asy vg/data
 check_inactive vg/data 3
 check_active vg/data "1 2"
 on 1 verify write --dev /dev/vg/data --area 0:512 --seconds 2 --rate 100 > /dev/null
@@ -44,14 +44,14 @@ check_active vg/data "1 2 3"
 
 on 3 lvchange -aln vg/data
 replace clvmd $other/clvmd
-refusing() { { on "$1" lvchange -asy vg/data 2>&1 || true; } | has speaks; }
+refusing() { { on "$1" lvchange -asy vg/data 2>&1 || true; } | has release; }
 wait_for 20 "clvmd of node 1" refusing 1
 wait_for 20 "clvmd of node 3" refusing 3
-refused 1 'clvmd on n3 speaks protocol 7 to 7, clvmd on n1 1: install the same version' \
+refused 1 'n3 runs a later release, which needs clvmd protocol 7: upgrade n1' \
 	lvcreate -y -m1 -L 16M -n x vg
-refused 2 'clvmd on n3 speaks protocol 7 to 7, clvmd on n2 1: install the same version' \
+refused 2 'n3 runs a later release, which needs clvmd protocol 7: upgrade n2' \
 	lvchange -asy vg/data
-refused 3 'clvmd on n[12] speaks protocol 1 to 5, clvmd on n3 7: install the same version' \
+refused 3 'n[12] runs a release before .*: upgrade it' \
 	lvcreate -y -m1 -L 16M -n x vg
 check_gone vg/x
 check_inactive vg/data 3

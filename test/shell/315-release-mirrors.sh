@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # An older release creates two mirrors. One is stopped cleanly, and all nodes lose power while they
 # write to the other. The current build opens both, finds every acknowledged write, and
-# resynchronizes the dirty regions but no others. Both then use log format 2.
+# resynchronizes the dirty regions but no others. Both then use log format 2. A node that
+# goes back to that release joins only if it is the previous one, and is otherwise refused by name.
 # long
 # release 47986ff
 # subjects: releases
@@ -70,22 +71,32 @@ for lv in vg/stopped vg/crashed; do
 	check_legs $lv
 done
 
-echo "== a node is downgraded; the first release joins only after a return to log format 1"
+echo "== a node is downgraded"
+node3_switch() { # node3_switch VERSION
+	local daemon
+	version_copy 3 "$1"
+	for daemon in cmirrord clvmd; do
+		daemon_stop 3 $daemon
+		on 3 $daemon
+	done
+	on 3 clvmd --await-quorum
+}
 on 1 lvchange -an vg/stopped
 on 3 lvchange -aln vg/crashed
-version_copy 3 release
-for daemon in cmirrord clvmd; do
-	daemon_stop 3 $daemon
-	on 3 $daemon
-done
-on 3 clvmd --await-quorum
-format=2
-if is_first_release; then
-	check_refusal 3 'log vg/crashed_mlog: .*version' lvchange -aly vg/crashed
-	check_inactive vg/crashed 3
-	on 1 lvchange --refresh vg/crashed
-	format=1
+node3_switch release
+if ! is_previous_release; then
+	wait_for 30 "the refusal" check_refusal 1 'n3.* incompatible release' \
+		cmirrorctl health --cluster
+	refusal='n3 runs a release before 0.4.0: upgrade it'
+	check_refusal 1 "$refusal" lvchange -asy vg/stopped
+	check_refusal 2 "$refusal" lvextend -L+4M vg/crashed
+	check_refusal 3 "$refusal|speaks protocol" lvchange -asy vg/stopped
+	check_inactive vg/stopped '1 2 3'
+	writers_start /dev/vg/crashed 2 2048 100 '1 2'
+	writers_wait 60 '1 2'
+	on 2 lvchange -aln vg/crashed
+	node3_switch current
 fi
-on 3 lvchange -aly vg/crashed
-format_is $format vg/crashed
+wait_for 30 "activation on all nodes" on 3 lvchange -asy vg/crashed
+check_active vg/crashed '1 2 3'
 writers_check 3 /dev/vg/crashed

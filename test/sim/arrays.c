@@ -47,8 +47,6 @@ void arrays_configure(struct sim *s)
 		sim_chance(s, 2) : s->opts.seed % 5 == 3;
 	if (s->is_load_light)
 		s->cfg.sticky_ms = (uint32_t)sim_between(s, 100, 600);
-	if (sim_chance(s, 3))
-		s->cfg.leg_tick_ms = (uint32_t)sim_between(s, 3000, 10000);
 	for_each_leg(leg, s->set.logs)
 		legs.log[leg] = (struct kabi_dev){ 253, 10 + leg };
 	(void)kabi_legs_print(&legs, words);

@@ -80,11 +80,11 @@ bool first_copy_is_outdated(const struct sim *s, uint64_t gen)
 	return s->opts.is_first_copy && history_of(s) == RUN_PLAIN && gen == PLAIN_GEN;
 }
 
-/* I32. It needs the seal, which a damaged header loses and an older protocol omits. */
+/* I32. It needs the seal, which a damaged header loses. */
 void first_copy_check(struct sim *s, const struct leg_states *states)
 {
 	if (!s->opts.is_first_copy || history_of(s) == RUN_PLAIN ||
-	    s->result->mark[MARK_pages_damaged] || s->result->mark[MARK_older_daemons])
+	    s->result->mark[MARK_pages_damaged])
 		return;
 	for_each_leg(leg, s->set.images)
 		if (leg_condition(states, leg) == LEG_SYNCING)

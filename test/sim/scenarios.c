@@ -351,6 +351,9 @@ static bool short_outage(struct sim *s, uint32_t leg)
 		arrays_return(s, leg_bit(leg));
 	}
 	array_lose_cache(s, leg);
+	/* Both legs of that domain fail, and the rebuild of one ends the tracking of the other. */
+	if (s->set.images & leg_bit(leg ^ 2))
+		s->degraded->needless_copies = 0;
 	s->app_blocks = SIM_PER_REGION;	/* the other dirty bits are due to be cleared */
 	if (sim_chance(s, 4)) {
 		s->node[sim_rand(s, s->node_count)].wants_active = false;
@@ -401,12 +404,6 @@ static bool guest_isolated(struct sim *s, uint32_t leg)
 	return sim_run_until(s, s->now_us + 15 * US_S);
 }
 
-/* In such a run, each start of a daemon draws its release. */
-static bool has_older_daemons(const struct sim *s)
-{
-	return s->opts.seed % 4 == 0;
-}
-
 static bool pause_s(struct sim *s, uint64_t seconds)
 {
 	return sim_run_until(s, s->now_us + seconds * US_S);
@@ -453,7 +450,7 @@ static bool guest_stale(struct sim *s, uint32_t leg)
 {
 	bool has_gap = sim_chance(s, 2);
 
-	if (has_gap && !has_older_daemons(s) && sim_chance(s, 2) && !guest_returns_unseen(s))
+	if (has_gap && sim_chance(s, 2) && !guest_returns_unseen(s))
 		return false;
 	if (has_gap)
 		daemons_restart(s, ~2u, HEAL_MAX_US);
@@ -470,7 +467,7 @@ static bool guest_stale(struct sim *s, uint32_t leg)
 	keep_off(s, 2);
 	if (has_gap)
 		daemons_restart(s, ~2u, 0);
-	else if (!has_older_daemons(s) && sim_chance(s, 2) && !survivors_restart(s))
+	else if (sim_chance(s, 2) && !survivors_restart(s))
 		return false;
 	show_only(s, leg_bit(leg));
 	return await_refusal(s, 0, has_gap ? LEG_REFUSAL_NO_WITNESS : LEG_REFUSAL_STALE);
@@ -488,7 +485,7 @@ static bool guest(struct sim *s, uint32_t leg)
 		return guest_stale(s, leg);
 	site_lose(s, leg, 2);
 	keep_off(s, 2);
-	if (!has_older_daemons(s) && sim_chance(s, 2) && !survivors_restart(s))
+	if (sim_chance(s, 2) && !survivors_restart(s))
 		return false;
 	want_active(s, 1);
 	sim_mark(s, MARK_proxy_starts);
@@ -499,8 +496,7 @@ static bool site(struct sim *s, uint32_t leg)
 {
 	uint32_t lost = 1u << sim_rand(s, s->node_count);
 
-	if (s->opts.has_proxies && s->set.logs == s->set.images &&
-	    cmn_version(s->node->cmn) >= wire_type_version(WIRE_WITNESS))
+	if (s->opts.has_proxies && s->set.logs == s->set.images)
 		return guest(s, leg);
 	site_lose(s, leg, lost);
 	keep_off(s, lost);
@@ -563,10 +559,10 @@ static bool restart_unwitnessed(struct sim *s, uint32_t leg)
 	return await_refusal(s, 0, LEG_REFUSAL_NO_WITNESS);
 }
 
-/* Node 2 cannot store the failure of @leg. Beside an older release, it needs another member. */
+/* Node 2 cannot store the failure of @leg. */
 static bool restart_read_only(struct sim *s, uint32_t leg)
 {
-	uint32_t nodes = has_older_daemons(s) ? 3 : 2;
+	uint32_t nodes = sim_chance(s, 4) ? 3 : 2;
 
 	want_active(s, nodes);
 	if (!await(s, ALL_NODES & ~nodes, &leaves, 0))
@@ -616,8 +612,7 @@ static uint32_t some_shut_down(struct sim *s, uint32_t up)
 		sim_node_shut_down(&s->node[nr]);
 	keep_off(s, down);
 	up &= ~down;
-	return pause_s(s, 10) && await(s, has_older_daemons(s) ? 1 : up, &writes, s->now_us) ?
-		up : 0;
+	return pause_s(s, 10) && await(s, up, &writes, s->now_us) ? up : 0;
 }
 
 static bool last_nodes_leave(struct sim *s, uint32_t up, uint32_t leg)
@@ -648,12 +643,11 @@ static bool restart_after_shutdown(struct sim *s, uint32_t leg)
 {
 	uint32_t up = (1u << s->node_count) - 1;
 
-	while (up && (sim_net_is_quorate(s, up) ||
-		      (up != 1 && !has_older_daemons(s) && sim_chance(s, 2))))
+	while (up && (sim_net_is_quorate(s, up) || (up != 1 && sim_chance(s, 2))))
 		up = some_shut_down(s, up);
 	if (!up)
 		return false;
-	if (sim_chance(s, 2) && !(has_older_daemons(s) && up & 2))
+	if (sim_chance(s, 2))
 		return last_nodes_leave(s, up, leg);
 	sim_partition(s, up, PROGRESS_MAX_US);
 	boot_at(s, ~up, s->now_us);
@@ -1040,7 +1034,7 @@ bool scenario_run(struct sim *s)
 	if (!await_healthy(s))
 		return false;
 	degraded->has_other_logs = false;
-	if (s->opts.has_proxies && !has_older_daemons(s) && !await(s, ALL_NODES, &forgets, 0))
+	if (s->opts.has_proxies && !await(s, ALL_NODES, &forgets, 0))
 		return false;
 	if (degraded->needless_copies)
 		sim_mark(s, MARK_bounded_rebuilds);

@@ -480,7 +480,7 @@ enum sim_mutant {
 #define SIM_MARKS(X) \
 	X(writes) X(reads) X(flushes) X(mark_requests) X(flush_payloads) X(clears) X(copies) \
 	X(copies_done) X(remote_recovering) X(nosync_writes) X(in_sync_zero) X(delayed_bios) \
-	X(node_crashes) X(daemon_crashes) X(older_daemons) X(power_losses) X(partitions) \
+	X(node_crashes) X(daemon_crashes) X(power_losses) X(partitions) \
 	X(merges) X(fences) X(self_fences) X(kills) X(fast_reboots) X(suspends) X(reloads) \
 	X(activations) X(deactivations) X(resumes_for_merge) X(refused) X(esrch_replays) \
 	X(kernel_retries) X(wakes) X(log_errors) X(log_hangs) X(leg_errors) X(held_bios) \

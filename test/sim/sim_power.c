@@ -30,24 +30,6 @@ static void start_later(struct sim_node *nd)
 	ev->gen = nd->boot;
 }
 
-/*
- * Every fourth world is being updated, or taken back: each daemon that starts is of this release or
- * of the first; with an administrator, of the last that knew nothing of him.
- */
-static uint16_t release_of(struct sim_node *nd)
-{
-	uint64_t v[] = { nd->nr, nd->daemon_gen };
-
-	if (nd->s->small || nd->s->opts.seed % 4 ||
-	    cm_hash64(nd->s->opts.seed, v, sizeof(v)) % 2)
-		return WIRE_VERSION;
-	sim_mark(nd->s, MARK_older_daemons);
-	if (nd->s->degraded)
-		return wire_type_version(WIRE_LEG_CHANGE);
-	check_core_disturbed(nd->s);
-	return nd->s->opts.has_admin ? 2 : 1;
-}
-
 void sim_daemon_start(struct sim_node *nd)
 {
 	struct sim *s = nd->s;
@@ -63,11 +45,10 @@ void sim_daemon_start(struct sim_node *nd)
 	nd->has_daemon = true;
 	nd->daemon_gen++;
 	cfg.nodeid = nd->nr + 1;
-	cfg.proto_max = release_of(nd);
 	sim_boot_id(nd, cfg.boot_id);
 	cfg.machine_id[0] = (uint8_t)(nd->nr + 1);
 	memcpy(cfg.machine_id + 4, &nd->machine, sizeof(nd->machine));
-	if (s->opts.has_proxies && cfg.proto_max >= wire_type_version(WIRE_WITNESS))
+	if (s->opts.has_proxies)
 		cfg.proxies = &nd->proxies;
 	if (cmn_create(&cfg, &nd->cmn))
 		sim_fail(s, "setup", "cmn_create");

@@ -53,7 +53,7 @@ static const struct {
 	RULE("4.6", "a leg fails", MARK_leg_errors, MARK_held_bios),
 	RULE("4.7", "suspend and resume", MARK_suspends, MARK_reloads, MARK_activations),
 	RULE("G7", "a log lost by one", MARK_log_errors, MARK_msg_log_health),
-	RULE("N-1", "two releases", MARK_older_daemons, MARK_msg_handover),
+	RULE("G7", "a hand-over", MARK_msg_handover),
 	RULE("I19", "an administrator", MARK_throttles, MARK_throttles_compared, MARK_suspects),
 	RULE("I19", "a reinstalled node", MARK_confirmations),
 	RULE("4.8", "partitions", MARK_partitions, MARK_merges, MARK_self_fences),

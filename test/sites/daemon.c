@@ -158,7 +158,7 @@ static void log_open(struct table *table)
 	for_each_leg(leg, world.sites) {
 		set->id[leg] = ++set->count;
 		config.domains.of[leg] = table->mirror->site[leg] + 1;
-		config.domains.pv[leg] =
+		config.domains.pv[leg] = table->mirror->lacks_pvs ? 0 :
 			(uint32_t)(table->mirror - world.mirror) * SITES_MAX + leg + 1;
 	}
 	if (table->is_running) {
@@ -183,12 +183,8 @@ void daemon_start(struct node *node)
 	cmn_config_defaults(&config);
 	config.nodeid = node->nr + 1;
 	config.boot_id[0] = config.machine_id[0] = (uint8_t)config.nodeid;
-	config.proto_max = node->proto_max;
 	config.pool_pages = 16;
 	config.lost_domains = &node->lost_domains;
-	/* An idle mirror may write its log before a decision expires, or never. */
-	if (world.seed % 3)
-		config.leg_tick_ms = world.seed % 3 == 1 ? 0 : 100000;
 	node->timer_ms = UINT64_MAX;
 	CM_ASSERT(!cmn_create(&config, &node->cmn));
 	for_each_bit(mirror, world.mirrors)

@@ -64,9 +64,6 @@ void network_send(struct node *sender, struct table *table, const struct cmn_eff
 
 	CM_ASSERT(!wire_decode(fx->buf, fx->len_bytes, &msg));
 	trace("node %u mirror %d sends %s", sender->nr + 1, mirror, wire_type_name(msg.type));
-	for_each_bit(nr, world.nodes)
-		expect(msg.version <= world.node[nr].proto_max, "format",
-		       "all nodes know the type of a message");
 	if (table && msg.type == WIRE_LEG_POLL)
 		table->has_polled = true;
 	if (table && msg.type == WIRE_LEG_REPORT) {

@@ -74,7 +74,7 @@ static void cluster_draw(void)
 		struct node *node = &world.node[nr];
 
 		*node = (struct node){ .nr = nr, .site = (nr + offset) % sites,
-				       .proto_max = WIRE_VERSION, .hides_errors = !draw(3) };
+				       .hides_errors = !draw(3) };
 		node->preferred = is_agreed ? preferred : draw(sites + 1);
 		trace("node %u is at site %u, prefers %d", nr + 1, node->site,
 		      (int)node->preferred - 1);
@@ -405,7 +405,8 @@ static void chain_shape(void)
 	world.mirror[0].nodes = 0x3;
 	world.mirror[1].nodes = 0xa;
 	world.mirror[2].nodes = 0x8;
-	world.node[2].proto_max = 5;
+	for_each_bit(nr, world.mirrors)
+		world.mirror[nr].lacks_pvs = true;
 }
 
 /* Node 3 shares no mirror with the other site, so without PV tests it continues alone. */
@@ -445,11 +446,6 @@ static void lone_report(void)
 	writes_check(1, 2, "I30");
 	expect(table->report_ms <= table->error_ms + PROMPT_MS, "I30",
 	       "the loss of a LUN is reported without delay");
-}
-
-static void older_node_shape(void)
-{
-	world.node[draw_of(world.nodes)].proto_max = 4;
 }
 
 /* The sites have taken each other's keys, each on its own array. */
@@ -577,12 +573,11 @@ static const struct scenario {
 	{ "the loss of an array", array_loss, NULL },
 	{ "losses of single LUNs", lun_losses, NULL },
 	{ "the loss of one node's paths", path_loss, NULL },
-	{ "the same with a node of protocol 4", path_loss, older_node_shape },
 	{ "a bystander without paths", blind_bystander, NULL },
 	{ "a bystander whose paths hang", silent_bystander, NULL },
 	{ "fencing by reservation", fencing, NULL },
 	{ "a key that returns", key_returns, NULL },
-	{ "a split without a mirror on all nodes, in protocol 5", chain_split, chain_shape },
+	{ "a split without a mirror on all nodes, and without PV polls", chain_split, chain_shape },
 	{ "a fence race", fence_race, NULL },
 	{ "guests: a split", guests_split, guests_shape },
 	{ "guests: restarts in a split", restart_in_split, two_guests_shape },
@@ -593,7 +588,6 @@ static const struct scenario {
 	{ "guests: fencing by reservation", guest_fencing, two_guests_shape },
 	{ "the loss of all paths of one node", all_paths_loss, NULL },
 	{ "a loss that only another mirror's members can confirm", lone_report, lone_shape },
-	{ "the loss of all paths of one node, in protocol 4", all_paths_loss, older_node_shape },
 };
 
 static void seed_run(uint64_t seed, const struct scenario *scenario, bool is_traced)

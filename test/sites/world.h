@@ -24,6 +24,7 @@ struct mirror {
 	uint32_t site[SITES_MAX];	/* of each leg */
 	uint8_t *page[SITES_MAX][LOG_PAGES];
 	struct table *lock_owner;
+	bool lacks_pvs;			/* cmirrord was not told its PVs, so it cannot poll them */
 };
 
 /* A mirror on one node. */
@@ -48,9 +49,8 @@ struct node {
 	uint32_t nr, site;
 	struct cmn *cmn;		/* NULL while cmirrord is down */
 	uint32_t life;			/* counts its exits */
-	uint16_t proto_max;
 	uint32_t preferred;		/* site + 1, or 0 */
-	bool hides_errors;		/* like dm-mirror and older modules */
+	bool hides_errors;		/* like dm-mirror */
 	uint64_t hangs_until_ms;	/* I/O without a path fails no sooner */
 	uint64_t slow_until_ms;		/* other I/O ends no sooner */
 	uint64_t timer_ms, network_ms;

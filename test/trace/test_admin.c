@@ -59,17 +59,6 @@ static const char overtaken[] =
 	"flow ...\n"
 	"throttle 2\n> 2 pause 1, rate 0\n";
 
-static const char older[] =
-	"speaks 3 2\n"
-	PAUSED
-	"start 3\nview 2 1 2 3 ...\n"
-	"pause 1 0\n> 1 refuses: not now\n"
-	"deliver\ndeliver\ndeliver\ndeliver\ndeliver\n"
-	"throttle 1\n> 1 pause 0, rate 0\n"
-	"rate 1 100\n> 1 refuses: older release\n"
-	"stop 3\nview 3 1 2 ...\nflow ...\n"
-	"throttle 1\n> 1 pause 0, rate 0\n";
-
 static const char stock[] =
 	"poses 1\nposes 2\n" START_3 ACTIVATE(1) ACTIVATE(2)
 	"pause 2 1 ...\nrate 1 100 ...\nflow ...\n"
@@ -208,7 +197,6 @@ int main(void)
 	trace_play("asked twice, before the first is heard", second_word);
 	trace_play("it outlasts a suspend of all", all_suspend);
 	trace_play("said again in a new view", overtaken);
-	trace_play("it ends beside an older release", older);
 	trace_play("and with a stock client", stock);
 	trace_play("what was asked later holds", later_word);
 	trace_play("who hears an older one says his", older_word);

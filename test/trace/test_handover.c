@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * The coordinator hands over its role: because its own path to the log device has failed, or
- * because a member with a lower id is there. And what rests while a node of an older release is
- * with them.
+ * because a member with a lower id is there.
  */
 #include "test/lib/tap.h"
 #include "test/trace/prologue.h"
@@ -191,38 +190,6 @@ static const char lower_waits[] =
 	"roles 2\n"
 	"> 2 coordinator 2\n";
 
-/* Node 2 does not know what a hand-over is, nor who is meant by a log that failed. */
-static const char older[] =
-	"nosync\n"
-	"speaks 3 1\n"
-	START_3
-	ACTIVATE(1) ACTIVATE(2) ACTIVATE(3)
-	LOG_1_FAILS
-	"flow\n"
-	"roles 3\n"
-	"> 3 coordinator 1\n"
-	"# it is updated\n"
-	"stop 3\n"
-	"lose 3\n"
-	"speaks 3 2\n"
-	"view 2 1 2 ...\n"
-	"start 3\n"
-	"view 3 1 2 3 ...\n"
-	"flow ...\n"
-	"roles 1\n"
-	"> 1 coordinator 2, log failed on 1\n"
-	"# and is taken back: what it cannot know nobody goes by\n"
-	"view 4 1 2 ...\n"
-	"speaks 3 1\n"
-	"stop 3\n"
-	"start 3\n"
-	"view 5 1 2 3 ...\n"
-	"flow ...\n"
-	"roles 1\n"
-	"> 1 coordinator 2\n"
-	"roles 2\n"
-	"> 2 coordinator 2\n";
-
 int main(void)
 {
 	trace_play("a coordinator whose log fails hands over", log_fails);
@@ -234,6 +201,5 @@ int main(void)
 	trace_play("a new member whose log fails says so again", again);
 	trace_play("the lock does not wait for marks", busy);
 	trace_play("not while anything is out of sync", lower_waits);
-	trace_play("a node of an older release is told nothing new", older);
 	return tap_done();
 }

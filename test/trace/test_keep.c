@@ -226,19 +226,6 @@ static const char no_file[] =
 	"dead 2 1\n"
 	"> 2 send MERGE of 1 0xffff\n";
 
-/* A node of the release before knows nothing of all this. */
-static const char older[] =
-	CORE
-	"speaks 2 1\n"
-	ACTIVE_2
-	"mark 1 3\n"
-	"> 1 reply MARK_REGION 0\n"
-	DIES(1)
-	"view 2 2 ...\n"
-	"flow ...\n"
-	"dead 2 1\n"
-	"> 2 send MERGE of 1 0xffff\n";
-
 /* Idle marks go when the legs were flushed, and the keeper hears of it. */
 static const char idle[] =
 	CORE ACTIVE_2
@@ -285,7 +272,6 @@ int main(void)
 	trace_play("a keeper that was without quorum", no_quorum);
 	trace_play("a daemon that restarts tells what is under way", new_daemon);
 	trace_play("a daemon that knows nothing of its kernel tells nothing", no_file);
-	trace_play("a node of an older release keeps nothing", older);
 	trace_play("idle marks", idle);
 	trace_play("a joiner", joiner);
 	return tap_done();

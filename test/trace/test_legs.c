@@ -76,7 +76,7 @@ static const char daemon_away[] =
 	"kctr 1 100 ...\n" DO("klook 1 100 3 0 0")
 	IS("klegs 1", "writes 2, reads 2, keeps marks");
 
-#define OLD_SNAPSHOT TWO_MODULES "snapshot 1\n" DO("wait 300000")
+#define OLD_SNAPSHOT TWO_MODULES "snapshot 1\n" DO("kticks 2")
 
 static const char restored[] =
 	OLD_SNAPSHOT LOSE(2) "restore 1\n" DO("wait 2000") REACH(2)
@@ -88,14 +88,14 @@ static const char restored_while_stopped[] =
 
 /* Node 2 runs on alone. That is undone, node 1 starts, and B returns to node 2's last state. */
 #define UNDONE(clock) \
-	SUSPEND(1) DO("wait 300000") DO("wait 300000") DO("wait 300000") "snapshot 1\n" \
+	SUSPEND(1) DO("kticks 2") DO("kticks 2") DO("kticks 2") "snapshot 1\n" \
 	POWER_CUT(2, 0) "undo 1\n" DO("clock 1 " #clock) DO("pin 1") \
 	IS("states 1", "current current") \
 	POWER_CUT(3, 0) "restore 1\n" DO("pin 1 1") IS("states 1", "current failed, missed 16")
 #define BACKED_UP NEW ACTIVATE(1) TARGET(2) "backup 1\n"
 
 static const char undone_unseen[] = BACKED_UP UNDONE(900);
-static const char undone_in_part_seen[] = BACKED_UP DO("wait 300000") UNDONE(0);
+static const char undone_in_part_seen[] = BACKED_UP DO("kticks 2") UNDONE(0);
 
 static const char restored_during_return[] =
 	OLD_SNAPSHOT DO("ksays 2 2") DO("wait 2000") DO("reach 1 2")

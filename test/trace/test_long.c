@@ -109,18 +109,6 @@ static const char turns_back[] =
 	"> 1 reply GET_RESYNC_WORK 0 1 6\n"
 	"> 1 send PROPOSE 2 to 4\n";
 
-static const char protocol_1[] =
-	"regions 64\n"
-	"short 2\n"
-	"speaks 2 1\n"
-	ACTIVE_2
-	"legs 1 ...\n"
-	"wait 1000 ...\n"
-	"flow ...\n"
-	"work 1\n"
-	"> 1 reply GET_RESYNC_WORK 0 1 0\n"
-	"> 1 send PROPOSE 2 to 4\n";
-
 /* The flush for the RELEASE is slow, and does not cover the write; the one that would, fails. */
 static const char written_behind_flush[] =
 	"regions 1\n"
@@ -156,7 +144,6 @@ int main(void)
 	trace_play("a long one yields to it", yields);
 	trace_play("and to a node that says that it writes", busy);
 	trace_play("claims go on where one has yielded", turns_back);
-	trace_play("none is long while a node speaks protocol 1", protocol_1);
 	trace_play("a region that is copied keeps its mark without a flush", written_behind_flush);
 	return tap_done();
 }

@@ -125,11 +125,11 @@ static const char in_use[] =
 	"> 1 release 2\n"
 	"> 1 send SLOT 2 for 3\n";
 
-/* A core log has no slots on disk, and by protocol 1 nobody keeps its marks (L25). */
+/* A core log has no slots on disk, and no node keeps the marks of one with the module (L25). */
 static const char core[] =
 	"core\n"
 	"nosync\n"
-	"speaks 2 1\n"
+	"poses 2\n"
 	ACTIVE_2
 	"stop 2\n"
 	"view 2 1 ...\n"

@@ -180,8 +180,7 @@ static void ask(struct trace_node *n, struct cmn_event *ev, int refusal)
 	ev->log = n->log;
 	if (refusal)
 		trace_out(n->t, "%u refuses: %s\n", n->nodeid, refusal == -EAGAIN ? "not now" :
-			  refusal == -EIO ? "failed" :
-			  refusal == -EOPNOTSUPP ? "stock client" : "older release");
+			  refusal == -EIO ? "failed" : "stock client");
 	else
 		trace_step(n, ev);
 }
@@ -279,8 +278,6 @@ static bool play(struct trace *t, const struct line *l)
 		play_view(t, l);
 	else if (!strcmp(cmd, "start"))
 		start(n, l);
-	else if (!strcmp(cmd, "speaks"))
-		n->proto_max = (uint16_t)number(l, 2);
 	else if (!strcmp(cmd, "stop"))
 		trace_stop(n);
 	else if (!strcmp(cmd, "lose"))

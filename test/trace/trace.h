@@ -6,7 +6,6 @@
  * last other line, exactly and in order; any other line is a command:
  *
  *	start N [BOOT [MACHINE]]	the daemon of node N starts (kernel and /run as they are)
- *	speaks N VERSION	its daemon knows no later protocol, from its next start on
  *	stop N			it dies; what it has sent and nobody has got is lost with "lose N"
  *	view NR N.. [unusable] [noquorum] [remainder] [nolock]	these nodes get this view now
  *	lose N			N's messages that nobody has got yet
@@ -68,6 +67,7 @@
  *	witnessed N		its witness file is written
  *	pinned N | states N	the result of the pin; the legs according to N
  *	ksays N FAILED [JOINED] | kmarks N MARKS | klegs N	the module says, has, was told
+ *	kticks N		the module asks for a TICK
  *	pvs N | pverror N PV	the legs lie on the PVs 5, 7, 11; another program's flush fails
  *	pvread N		its read of a PV ends; it fails if that leg is cut
  *	unrecord N LEGS		these copies lose their leg records

@@ -61,7 +61,6 @@ struct trace_node {
 	bool is_witnessing, is_fetching;
 	uint32_t pv_in_read;
 	bool tells_notices, poses;
-	uint16_t proto_max;		/* 0 = the latest */
 };
 
 struct trace {

@@ -118,6 +118,16 @@ static void kernel_says(struct trace_node *n, uint32_t failed, uint32_t joined)
 	step(n, (struct cmn_event){ .type = CMN_EV_KMOD, .look = &look });
 }
 
+/* It has written, and wants to clear the dirty bits. */
+static void kernel_ticks(struct trace_node *n)
+{
+	static struct kmod_look look = { .luid = TRACE_LUID, .state = CMIRROR_RUNNING, .tick = 1,
+					 .ask = CMIRROR_ASK_TICK | CMIRROR_ASK_TICK_NOW };
+
+	look.tick++;
+	step(n, (struct cmn_event){ .type = CMN_EV_KMOD, .look = &look });
+}
+
 static void offline(struct trace_node *n, uint32_t legs)
 {
 	struct cm_errmsg err;
@@ -172,6 +182,8 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 		pin_show(n);
 	else if (!strcmp(cmd, "states"))
 		states_show(n);
+	else if (!strcmp(cmd, "kticks"))
+		kernel_ticks(n);
 	else if (!strcmp(cmd, "ksays"))
 		kernel_says(n, first, second);
 	else if (!strcmp(cmd, "kmarks"))

@@ -329,7 +329,6 @@ void trace_start(struct trace_node *n, uint8_t boot, uint8_t machine)
 	CM_ASSERT(!n->is_started);
 	cmn_config_defaults(&cfg);
 	cfg.nodeid = n->nodeid;
-	cfg.proto_max = n->proto_max;
 	if (n->t->short_regions)
 		cfg.claim_sect = n->t->short_regions * n->t->geom.region_size_sect;
 	cfg.boot_id[0] = boot;

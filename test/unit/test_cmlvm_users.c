@@ -46,15 +46,6 @@ static const char *found(bool (*find)(const struct vg_lv *, struct lv_user *))
 
 int main(void)
 {
-	IS_STR(found(users_find_older), "none", "all nodes know the request");
-	replies[1].code = -EOPNOTSUPP;
-	IS_STR(found(users_find_older), "n2", "a node does not");
-	replies[1].code = CM_E_CLU_VERSION;
-	IS_STR(found(users_find_older), "n2", "a node knows no requests at all");
-	replies[0].code = -EOPNOTSUPP;
-	replies[1].code = 0;
-	IS_STR(found(users_find_older), "n1", "this node's clvmd was not restarted");
-	replies[0].code = 0;
 	replies[0].text = "open";
 	IS_STR(found(users_find_opener), "none", "open on this node only");
 	replies[1].text = "open";

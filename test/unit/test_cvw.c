@@ -98,6 +98,25 @@ static void hello_about(void)
 	IS_MEM(&got, &plain, sizeof(got), "and the protocols are heard all the same");
 }
 
+static int compare(uint16_t proto_min, uint16_t proto_max, const char *about)
+{
+	struct cvw_msg m = { .type = CVW_HELLO, .proto_min = proto_min, .proto_max = proto_max };
+
+	text_set(m.text, sizeof(m.text), about);
+	return cvw_hello_compare(&m);
+}
+
+static void releases(void)
+{
+	IS_INT(compare(1, 2, ""), -1, "the first release is too old");
+	IS_INT(compare(1, 5, "release=0.2.0 machine=1"), -1, "so is 0.2.0");
+	IS_INT(compare(1, 5, "release=0.3.0 machine=1"), -1, "and 0.3.0, with today's protocol");
+	IS_INT(compare(1, 5, "release=0.4.0 machine=1"), 0, "0.4.0 is accepted");
+	IS_INT(compare(1, 5, "release=0.4.0"), 0, "also without further words");
+	IS_INT(compare(5, 6, "release=0.10.0"), 0, "so is a later release with this protocol");
+	IS_INT(compare(6, 7, "release=1.0.0"), 1, "but not one without it");
+}
+
 static void round_trips(void)
 {
 	for (uint8_t type = CVW_HELLO; type < CVW_TYPE_END; type++) {
@@ -125,7 +144,7 @@ static void change_kind(void)
 	size_t len = cvw_encode(&m, buf);
 
 	m.verb = CVW_CHANGE;
-	IS_U64(cvw_encode(&m, buf), len, "a change without a kind is encoded as in protocol 2");
+	IS_U64(cvw_encode(&m, buf), len, "a change without a kind has no text");
 	text_set(m.text, sizeof(m.text), "snapshot remove s");
 	len = cvw_encode(&m, buf);
 	IS_INT(cvw_decode(buf, len, &got), 0, "a change with a kind");
@@ -214,6 +233,7 @@ int main(void)
 	golden();
 	hello_about();
 	round_trips();
+	releases();
 	change_kind();
 	ranges();
 	sweeps();

@@ -209,7 +209,7 @@ static void test_arrays(void)
 static void test_nodes(void)
 {
 	static const char *const unusable[] = {
-		"'error':'silent'", "'error':'older'", "'report':7", "'report':{'format':2}",
+		"'error':'silent'", "'error':'refused'", "'report':7", "'report':{'format':2}",
 		"'report':{'format':3, 'findings':[]}",
 	};
 	enum plugin_state state;
@@ -667,12 +667,13 @@ static void test_setup(void)
 	set(0, "setup", "{'module':'used'}");
 	set(1, "setup", "{'module':null}");
 	setup_is("warning module-missing", "", "one has it, one declines it, and one lacks it");
-	set(1, "vgs.V", "{'accepted_setup':{'module-missing:3':'module-missing:3'}}");
+	EACH_NODE(n)
+		set(n, "vgs.V", "{'accepted_setup':{'module-missing:3':'module-missing:3'}}");
 	setup_is("ok", "n3: cmirrord runs without", "that is accepted");
 	set(1, "setup", "{'module':'absent'}");
 	setup_is("warning module-missing", "n3: cmirrord", "but not for another node");
 	set(1, "setup", "{'module':'used'}");
-	set(0, "vgs.V", "{'seqno':6}");
+	set(0, "vgs.V", "{'seqno':6, 'accepted_setup':null}");
 	setup_is("warning module-missing", "", "nor after newer metadata has dropped it");
 
 	set(2, "setup", "{'module':'used', 'settings':{'token':'2'}}");

@@ -73,13 +73,12 @@ static void view_begin(uint32_t count)
 }
 
 /* Without @room, proxy_witness is off. */
-static void daemon_start(uint32_t i, uint16_t proto_max, uint32_t room)
+static void daemon_start(uint32_t i, uint32_t room)
 {
 	struct cmn_config config;
 
 	cmn_config_defaults(&config);
 	config.nodeid = i + 1;
-	config.proto_max = proto_max;
 	config.proxies = &proxies[i];
 	if (node[i])
 		cmn_destroy(node[i]);
@@ -111,8 +110,8 @@ static void test_exchange(void)
 {
 	uint32_t before;
 
-	daemon_start(0, 0, 1);
-	daemon_start(1, 0, LOGS);
+	daemon_start(0, 1);
+	daemon_start(1, LOGS);
 	OK(!witness(LOGS, 1, 3), "a node without proxies does not wait");
 	view_begin(NODES);
 	while (!cmn_is_proxy_of(node[1], 1) && deliver_one())
@@ -148,7 +147,7 @@ static void test_foreign(void)
 
 static void test_restart(void)
 {
-	daemon_start(0, 0, 0);
+	daemon_start(0, 0);
 	view_begin(1);
 	deliver_all();
 	OK(witness(1, 4, 1), "restarted without proxy_witness, it waits for its former proxy");
@@ -159,19 +158,13 @@ static void test_restart(void)
 	OK(!proxy_blocker(&mirror) && !cmn_is_proxy_of(node[1], 1) && !proxies[1].nodeid[0],
 	   "until they meet, and neither is a proxy");
 
-	daemon_start(0, 0, LOGS);
-	daemon_start(1, 0, LOGS / 2);
+	daemon_start(0, LOGS);
+	daemon_start(1, LOGS / 2);
 	(void)witness(LOGS, 5, 3);
 	view_begin(NODES);
 	deliver_all();
 	OK(cmn_is_proxy_of(node[0], 2) && !cmn_is_proxy_of(node[1], 1) &&
 	   cmn_proxy_has_gap(node[1]), "a node without room for all does not testify");
-
-	daemon_start(0, 4, LOGS);
-	view_begin(NODES);
-	deliver_all();
-	OK(!cmn_is_proxy_of(node[1], 1), "a downgraded node has no proxy");
-	IS_U64(proxies[1].nodeid[0], 0, "and is none");
 }
 
 /* Node 3 has named node 1 as its proxy, and is outside the membership. */
@@ -179,8 +172,8 @@ static void test_relay(void)
 {
 	const struct witness_summary noted = { .log = disk_uuid_hash("noted"), .gen = 1 };
 
-	daemon_start(0, 0, LOGS);
-	daemon_start(1, 0, LOGS);
+	daemon_start(0, LOGS);
+	daemon_start(1, LOGS);
 	OK(!cmn_proxy_load_noted(node[0], &noted), "a cmirrord finds notes");
 	cmn_proxy_resume(node[0], &(struct cmn_proxy_notes){ .principal = { 3 } });
 	node[0]->proxy.principal[0] = proxies[0].nodeid[CMN_NODES_MAX - 1] = 3;
@@ -194,7 +187,7 @@ static void test_relay(void)
 	view_begin(NODES);
 	deliver_all();
 	OK(cmn_is_proxy_of(node[1], 3), "all other members answer for a fenced node");
-	daemon_start(0, 0, LOGS);
+	daemon_start(0, LOGS);
 	view_begin(NODES);
 	deliver_all();
 	OK(cmn_proxy_summary(node[0], "noted") && cmn_proxy_summary(node[1], "noted"),
@@ -231,8 +224,8 @@ static void test_removal(void)
 	uint32_t least = LOGS, size;
 
 	memset(proxies, 0, sizeof(proxies));
-	daemon_start(0, 0, 1);
-	daemon_start(1, 0, 1);
+	daemon_start(0, 1);
+	daemon_start(1, 1);
 	(void)witness(LOGS, 1, 3);
 	view_begin(NODES);
 	do

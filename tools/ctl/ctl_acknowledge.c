@@ -19,15 +19,7 @@
 struct outcome {
 	bool has_failed;	/* on some node; that has been printed */
 	bool has_effect;	/* some node has replied with a count above 0 */
-	bool ignores_older;	/* input: the request does not concern older releases */
 };
-
-static bool is_of_older_release(const struct object *node)
-{
-	long code = strtol(object_get(node, "code"), NULL, 10);
-
-	return code == -EOPNOTSUPP || code == CM_E_CLU_VERSION;
-}
 
 /* See daemons/clvmd/loop/host_request.h. @failure introduces the error of a node. */
 static int all_nodes_ask(const char *text, const char *failure, struct outcome *outcome,
@@ -42,18 +34,16 @@ static int all_nodes_ask(const char *text, const char *failure, struct outcome *
 		const struct object *node = &reply.object[i];
 
 		outcome->has_effect |= object_number(node, "text") > 0;
-		if (!strcmp(object_get(node, "code"), "0") ||
-		    (outcome->ignores_older && is_of_older_release(node)))
+		if (!strcmp(object_get(node, "code"), "0"))
 			continue;
 		outcome->has_failed = true;
 		fprintf(stderr, "cmirrorctl: %s %s: %s\n", failure, object_get(node, "node"),
 			object_get(node, "text"));
 	}
 	reply_free(&reply);
-	if (r != -ECONNREFUSED && r != -EOPNOTSUPP)
+	if (r != -ECONNREFUSED)
 		return r;
-	cm_err_set(err, "clvmd is %s on this node: systemctl restart clvmd",
-		   r == -ECONNREFUSED ? "not running" : "of an older release");
+	cm_err_set(err, "clvmd is not running on this node: systemctl restart clvmd");
 	return -EHOSTDOWN;
 }
 
@@ -178,7 +168,7 @@ static int lv_dismiss(const char *name, struct cm_errmsg *err)
 
 static int vg_dismiss(const char *name, struct cm_errmsg *err)
 {
-	struct outcome outcome = { .ignores_older = true };
+	struct outcome outcome = { .has_failed = false };
 	char text[160];
 	int r = 0;
 

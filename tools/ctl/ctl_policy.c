@@ -7,7 +7,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lib/daemon/peer_releases.h"
 #include "tools/common/json.h"
 #include "tools/ctl/ctl_command.h"
 
@@ -192,10 +191,6 @@ int verb_policy(const struct call *call, struct cm_errmsg *err)
 	int r;
 
 	r = policy_read(&inventory, vg, err);
-	if (!r && call->io_deadline_s) {
-		r = peer_releases_check(RELEASE_WITH_DEADLINE, call->timeout_s, err);
-		cm_err_wrap(err, "cannot set --io-deadline");
-	}
 	if (!r)
 		r = settings_change(call, &inventory, err);
 	if (!r && call->applies)

@@ -41,10 +41,6 @@ static void head_print(const struct screen *screen, const struct report *report)
 		screen_note(screen, 0, INK_BAD, "WARNING: %s", report->warning);
 	if (report->lacks_clvmd)
 		screen_note(screen, 0, INK_BAD, "WARNING: " CLVMD_DOWN_TEXT);
-	if (report->protocol && report->protocol < report->protocol_max)
-		screen_note(screen, 0, INK_BUSY,
-			    "A node has an older release: protocol %u, until it is updated.",
-			    report->protocol);
 	if (report->orphan_count)
 		screen_note(screen, 0, INK_BAD,
 			    "WARNING: %u %s of a previous cmirrord %s not come back yet",

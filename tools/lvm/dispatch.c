@@ -41,21 +41,9 @@ bool dispatch_has_cmlvm(void)
 	return !is_absent(CMLVM_PATH);
 }
 
-/* During an upgrade, processes of an earlier release still take /sbin/lvm for plain LVM. */
-static bool is_called_by_cmirror(void)
-{
-	static const char *const programs[] = { "clvmd", "cmirrorctl", "cmlvm", NULL };
-	char link[32], path[PATH_MAX] = "", *name;
-
-	(void)snprintf(link, sizeof(link), "/proc/%ld/exe", (long)getppid());
-	(void)!readlink(link, path, sizeof(path) - 1);
-	name = basename(path);
-	return holds(programs, strsep(&name, " .")); /* " (deleted)" */
-}
-
 bool dispatch_is_for_cmlvm(char *const *argv)
 {
-	if (!holds(cmlvm_commands, argv[1]) || !dispatch_has_cmlvm() || is_called_by_cmirror())
+	if (!holds(cmlvm_commands, argv[1]) || !dispatch_has_cmlvm())
 		return false;
 	if (!strcmp(argv[0], LVM_PLAIN_NAME)) /* see stock_exec_plain() */
 		return lvm_plain_extent_use(argv[1]) && !is_absent(LVMLOCKD_SOCKET);

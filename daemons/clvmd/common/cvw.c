@@ -8,6 +8,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/release.h"
 
 /* ---- encode ---- */
 
@@ -202,6 +203,15 @@ int cvw_decode(const uint8_t *buf, size_t len_bytes, struct cvw_msg *msg)
 	}
 	*msg = got;
 	return 0;
+}
+
+/* Only the text tells 0.3.0 from 0.4.0. It has the same protocol, but lacks several requests. */
+int cvw_hello_compare(const struct cvw_msg *hello)
+{
+	if (hello->proto_min > CVW_PROTOCOL)
+		return 1;
+	return -(hello->proto_max < CVW_PROTOCOL ||
+		 strverscmp(hello->text, "release=" CM_OLDEST_RELEASE) < 0);
 }
 
 const char *cvw_type_name(uint8_t type)

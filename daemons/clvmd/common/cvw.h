@@ -11,9 +11,7 @@
  *can tell each other what they speak.
  *
  * A HELLO whose header says CVW_HELLO_ABOUT or more goes on with a text about its sender: words
- * key=value, for people; nothing is decided by them. It is sent so because the first release passes
- * over what follows the HELLO of a later version, and refuses it in one of its own. What is no such
- * text is passed over likewise.
+ * key=value, of which the first is its release. What is no such text is passed over.
  *
  * Pure: no I/O, no allocation. Any thread.
  */
@@ -28,16 +26,9 @@
 
 #define CVW_MAGIC	0x76634D63u	/* bytes "cMcv" */
 #ifndef CVW_VERSION	/* given only to build the daemon of another release for a test */
-#define CVW_VERSION	1u		/* 1: first release */
+#define CVW_VERSION	1u	/* in the header; 0.4.0 requires it as the minimum of a HELLO too */
+#define CVW_PROTOCOL	5u	/* the only one that this daemon speaks */
 #endif
-/* The newest protocol that this daemon speaks, in its HELLO. 2: CHANGE, RESUME; the rest is as in
- * 1, and the header says 1. 3: REQUEST, REPLY. 4: FREEZE; the OP of a CHANGE may end with a text,
- * "KIND ACTION" (lv_kind.h). 5: the notice "survey" is answered (host_survey.h). */
-#define CVW_PROTO_CHANGE 2u
-#define CVW_PROTO_REQUEST 3u
-#define CVW_PROTO_KIND	4u
-#define CVW_PROTO_SURVEY 5u
-#define CVW_PROTO_MAX	(CVW_VERSION > CVW_PROTO_SURVEY ? CVW_VERSION : CVW_PROTO_SURVEY)
 #define CVW_HELLO_ABOUT	2u
 #define CVW_HDR_BYTES	16u
 #define CVW_MSG_MAX	1024u
@@ -80,7 +71,7 @@ enum cvw_verb { CVW_ACTIVATE = 1, CVW_DEACTIVATE, CVW_REFRESH, CVW_INITLOG, CVW_
 /* ACTIVE: it has begun to run just now, so no first leg is given up any more */
 #define CVW_F_RESUMED	4u
 #define CVW_F_ON	8u	/* ACTIVE: is active */
-/* The first release ignores these. OP ACTIVATE: the command's mode replaces that of lvm.conf. */
+/* OP ACTIVATE: the command's mode replaces that of lvm.conf. */
 #define CVW_F_DEGRADED	4u
 #define CVW_F_COMPLETE	8u
 #define CVW_F_REFORMAT	8u	/* OP CHANGE: resume with the cluster's log format */
@@ -113,6 +104,9 @@ size_t cvw_encode(const struct cvw_msg *msg, uint8_t *buf);
  * character).
  */
 int cvw_decode(const uint8_t *buf, size_t len_bytes, struct cvw_msg *msg) CM_MUST_CHECK;
+
+/* Returns < 0 if the sender of @hello is too old for this daemon, > 0 if too new, and else 0. */
+int cvw_hello_compare(const struct cvw_msg *hello);
 
 /* "LVM-" and 64 letters, digits, '#', '!'? */
 bool cvw_dm_uuid_is_valid(const char *dm_uuid);

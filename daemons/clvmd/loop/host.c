@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 
+#include "base/release.h"
 #include "daemons/clvmd/loop/host_notice.h"
 #include "lib/daemon/lg.h"
 
@@ -19,7 +20,7 @@ static void send_hello(struct host *h)
 {
 	struct cvw_msg msg = { .type = CVW_HELLO,
 			       .proto_min = CVW_VERSION,
-			       .proto_max = CVW_PROTO_MAX };
+			       .proto_max = CVW_PROTOCOL };
 
 	memcpy(msg.text, h->about, sizeof(msg.text));
 	host_send(h, &msg);
@@ -116,7 +117,7 @@ static void on_view(void *ctx, const struct clu_view *view)
 		view->quorate ? "" : ", no quorum");
 	h->is_hello_due = true;
 	h->announced = h->peer_count = 0;
-	h->refused[0] = h->no_change[0] = '\0';
+	h->refused[0] = '\0';
 	repair_view(h);
 	forget_departed(h);
 	part_view(h);
@@ -139,7 +140,7 @@ static void peer_note(struct host *h, uint32_t from, const struct cvw_msg *msg)
 			return;
 		memmove(&h->peer[i + 1], &h->peer[i], (h->peer_count++ - i) * sizeof(*h->peer));
 	}
-	h->peer[i] = (struct peer){ .nodeid = from };
+	h->peer[i] = (struct peer){ .nodeid = from, .is_refused = cvw_hello_compare(msg) != 0 };
 	h->peer[i].proto_min = msg->proto_min;
 	h->peer[i].proto_max = msg->proto_max;
 	memcpy(h->peer[i].about, msg->text, sizeof(h->peer[i].about));
@@ -147,20 +148,20 @@ static void peer_note(struct host *h, uint32_t from, const struct cvw_msg *msg)
 
 static void on_hello(struct host *h, uint32_t from, const struct cvw_msg *msg)
 {
+	int age = cvw_hello_compare(msg);
+
 	peer_note(h, from, msg);
-	if (msg->proto_max < CVW_PROTO_CHANGE)
-		(void)snprintf(h->no_change, sizeof(h->no_change),
-			       "clvmd on %.100s runs an older release, which cannot change a "
-			       "mirror that is active: update it there first",
-			       clu_node_name(h->clu, from));
-	if (msg->proto_min <= CVW_VERSION && msg->proto_max >= CVW_VERSION)
+	if (!age)
 		return;
-	(void)snprintf(
-		h->refused, sizeof(h->refused),
-		"clvmd on %.100s speaks protocol %u to %u, clvmd on %.100s %u: install the same "
-		"version on both",
-		clu_node_name(h->clu, from), msg->proto_min, msg->proto_max,
-		clu_node_name(h->clu, clu_nodeid(h->clu)), CVW_VERSION);
+	if (age < 0)
+		(void)snprintf(h->refused, sizeof(h->refused),
+			       "%.100s runs a release before " CM_OLDEST_RELEASE ": upgrade it, or "
+			       "stop its cmirrord and clvmd", clu_node_name(h->clu, from));
+	else
+		(void)snprintf(h->refused, sizeof(h->refused),
+			       "%.100s runs a later release, which needs clvmd protocol %u: "
+			       "upgrade %.100s", clu_node_name(h->clu, from), msg->proto_min,
+			       clu_node_name(h->clu, clu_nodeid(h->clu)));
 	lg_err("%s", h->refused);
 	op_node_refused(h, from, h->refused);
 }

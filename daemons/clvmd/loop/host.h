@@ -215,7 +215,8 @@ struct sweep {			/* free when it has no vg */
 struct peer {			/* a member that has said HELLO in this view */
 	uint32_t nodeid;
 	uint16_t proto_min, proto_max;
-	char about[CVW_TEXT_BYTES];	/* "" of a release that does not tell */
+	bool is_refused;	/* its release is too old or too new */
+	char about[CVW_TEXT_BYTES];
 	char format_offer[FORMAT_OFFER_BYTES];
 };
 
@@ -241,7 +242,6 @@ struct host {
 	uint64_t last_hello_ms;
 	struct peer peer[HOST_NODES_MAX];	/* by node id */
 	char refused[320];	/* why this node can do nothing together with the others; "" */
-	char no_change[320];	/* why no mirror can be changed while it is active; "" */
 	/* No limits here: each node queues its commands before they ask (command_queue.h). */
 	struct pool ops, parts, alones, sweeps;
 	uint64_t op_serial;
@@ -255,7 +255,6 @@ struct host {
 	char rewritten[CVW_DM_UUID_BYTES];
 	uint32_t monitor_silent_ticks;
 	bool was_cmirrord_up;
-	bool has_scanned;
 	bool is_scan_due;		/* another one when the running one ends */
 	bool is_rescan_due;		/* what a scan could not do without the cluster's locks */
 	uint64_t rescan_at_ms;		/* not before */
@@ -285,8 +284,7 @@ struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, c
 /* For status, in place of the note before. Nothing for a mirror that is not known. */
 void host_mirror_note(struct host *h, const char *dm_uuid, const char *fmt, ...) CM_PRINTF(3, 4);
 bool host_in_view(const struct host *h, uint32_t nodeid);
-/* Has its HELLO shown that it lacks @protocol? */
-bool host_peer_is_older(const struct host *h, uint32_t nodeid, uint32_t protocol);
+bool host_peer_is_refused(const struct host *h, uint32_t nodeid);
 /* Turns the text of WORK_E_ABSENT into a sentence. */
 void host_absent_explain(struct host *h, char text[CVW_TEXT_BYTES]);
 /* Is there a view yet, and has it quorum? */

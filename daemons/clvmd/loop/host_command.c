@@ -206,7 +206,6 @@ bool command_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	int r = 0;
 
 	if (msg->type == CVW_REPLY) {
-		/* Nodes of older releases refuse every line, although it is not for them. */
 		if (session && session->nodeid == from && !session->has_ended)
 			reply_keep(session, msg);
 		return session;

@@ -191,8 +191,7 @@ static bool consists_of(const char *text, int (*is_allowed)(int))
 	return !*text;
 }
 
-static int kind_get(const struct host *h, const struct ctl_req *req, struct change *c,
-		    struct cm_errmsg *err)
+static int kind_get(const struct ctl_req *req, struct change *c, struct cm_errmsg *err)
 {
 	int r = text_get(req, "kind", c->kind, sizeof(c->kind), err);
 
@@ -204,19 +203,11 @@ static int kind_get(const struct host *h, const struct ctl_req *req, struct chan
 		cm_err_set(err, "kind= must be a word, and action= printable text");
 		return -EINVAL;
 	}
-	for (const struct peer *peer = h->peer; peer < h->peer + h->peer_count; peer++) {
-		if (peer->proto_max >= CVW_PROTO_KIND)
-			continue;
-		cm_err_set(err, "clvmd on %s runs an older release, without %s support: update it "
-			   "there first", clu_node_name(h->clu, peer->nodeid), c->kind);
-		return CM_E_CLU_VERSION;
-	}
 	return 0;
 }
 
 /* What the request says of a change; NULL with @err. */
-static struct change *change_read(const struct host *h, const struct ctl_req *req,
-				  struct cm_errmsg *err)
+static struct change *change_read(const struct ctl_req *req, struct cm_errmsg *err)
 {
 	struct change *change = calloc(1, sizeof(*change));
 	struct lv_change asked;
@@ -226,13 +217,9 @@ static struct change *change_read(const struct host *h, const struct ctl_req *re
 	if (change)
 		r = lv_change_decode(req, &asked, err);
 	if (!r)
-		r = kind_get(h, req, change, err);
+		r = kind_get(req, change, err);
 	if (!r)
 		r = change_set(change, &asked, err);
-	if (!r && *h->no_change) {
-		cm_err_set(err, "%s", h->no_change);
-		r = CM_E_CLU_VERSION;
-	}
 	if (r) {
 		free(change);
 		return NULL;
@@ -262,7 +249,7 @@ static int cluster_check(struct host *h, uint8_t verb, uint8_t flags, struct cm_
 	return 0;
 }
 
-static struct change *member_read(const struct host *h, const char *text, struct cm_errmsg *err)
+static struct change *member_read(const char *text, struct cm_errmsg *err)
 {
 	char request[CTL_REQ_MAX];
 	struct ctl_req req;
@@ -272,7 +259,7 @@ static struct change *member_read(const struct host *h, const char *text, struct
 	if (ctl_req_parse(request, &req, err) || name_get(&req, "vg", &name, err) ||
 	    name_get(&req, "lv", &name, err) || name_get(&req, "set", &name, err))
 		return NULL;
-	return change_read(h, &req, err);
+	return change_read(&req, err);
 }
 
 static void on_change_set(struct host *h, struct ctl_conn *conn, const struct ctl_req *req)
@@ -288,7 +275,7 @@ static void on_change_set(struct host *h, struct ctl_conn *conn, const struct ct
 
 		cm_err_set(&err, "a set has at most %u LVs", LV_SET_MAX);
 		if (count < LV_SET_MAX)
-			c = member_read(h, ctl_req_get(req, key), &err);
+			c = member_read(ctl_req_get(req, key), &err);
 		if (c)
 			changes[count++] = c;
 		else
@@ -314,7 +301,7 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 	ask.is_autostart = is_set(req, "autostart");
 	if (!r && verb == CVW_CHANGE) {
 		ask.flags = CVW_F_ALL | (is_set(req, "firstlost") ? CVW_F_FIRST_LOST : 0);
-		ask.change = change_read(h, req, &err);
+		ask.change = change_read(req, &err);
 		r = ask.change ? 0 : -EINVAL;
 		if (!r && ask.change->asked.is_unasked) {
 			ask.flags |= CVW_F_AUTO;

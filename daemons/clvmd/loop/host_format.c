@@ -46,8 +46,7 @@ static struct format_tally offers_count(const struct host *h, struct cm_errmsg *
 	cm_err_set(reason, "the membership is changing");
 	for (uint32_t i = 0; i < h->peer_count && !tally.objections; i++) {
 		const struct peer *peer = &h->peer[i];
-		const char *text = format_tally_add(&tally, peer->proto_max < CVW_PROTO_REQUEST ?
-			"1 0 clvmd runs an older release" : peer->format_offer);
+		const char *text = format_tally_add(&tally, peer->format_offer);
 
 		if (text)
 			cm_err_set(reason, "%s: %s", clu_node_name(h->clu, peer->nodeid),

@@ -216,6 +216,8 @@ void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		}
 		return;
 	}
+	if (host_peer_is_refused(h, from))	/* request_expire() answers for it */
+		return;
 	pool_for_each(struct request, request, &h->requests.made)
 		for (uint32_t i = 0; msg->op == request->msg.op && i < request->pending_count; i++)
 			if (request->pending[i] == from && !will_resend(request, msg))
@@ -228,8 +230,8 @@ static void request_expire(struct host *h, struct request *request, uint64_t now
 	for (uint32_t i = request->pending_count; i-- > 0;) {
 		if (!host_in_view(h, request->pending[i]))
 			node_finish(h, request, i, -EHOSTDOWN, "clvmd has left the membership");
-		else if (host_peer_is_older(h, request->pending[i], CVW_PROTO_REQUEST))
-			node_finish(h, request, i, CM_E_CLU_VERSION, "it runs an older release");
+		else if (host_peer_is_refused(h, request->pending[i]))
+			node_finish(h, request, i, CM_E_CLU_VERSION, h->refused);
 		else if (now_ms >= request->deadline_ms)
 			node_finish(h, request, i, -ETIMEDOUT, "clvmd has not replied in time");
 	}

@@ -68,17 +68,13 @@ static void on_scan_end(void *ctx)
 
 void host_scan(struct host *h)
 {
-	const char *const args[] = {
-		"scan", host_is_quorate(h) ? "alone=0" : "alone=1",
-		h->has_scanned ? "first=0" : "first=1", NULL,
-	};
+	const char *const args[] = { "scan", host_is_quorate(h) ? "alone=0" : "alone=1", NULL };
 
 	h->is_scan_due = child_is_running(&h->scan);
 	if (h->is_scan_due)
 		return;
 	if (child_start(&h->scan, h->loop, args, host_scan_line, on_scan_end, h))
 		lg_warn("cannot start the scan process");
-	h->has_scanned = true;
 }
 
 void scan_tick(struct host *h, uint64_t now_ms)

@@ -26,11 +26,11 @@ bool host_in_view(const struct host *h, uint32_t nodeid)
 	return false;
 }
 
-bool host_peer_is_older(const struct host *h, uint32_t nodeid, uint32_t protocol)
+bool host_peer_is_refused(const struct host *h, uint32_t nodeid)
 {
 	for (uint32_t i = 0; i < h->peer_count; i++)
 		if (h->peer[i].nodeid == nodeid)
-			return h->peer[i].proto_max < protocol;
+			return h->peer[i].is_refused;
 	return false;
 }
 

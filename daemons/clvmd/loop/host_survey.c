@@ -42,11 +42,6 @@ static struct peer_report *peer_get(struct host *h, uint32_t nodeid)
 	return unused;
 }
 
-static bool is_older(const struct host *h, uint32_t nodeid)
-{
-	return host_peer_is_older(h, nodeid, CVW_PROTO_SURVEY);
-}
-
 static enum peer_answer answer_of(struct host *h, const struct survey_client *client,
 				  uint32_t nodeid)
 {
@@ -61,10 +56,12 @@ static void node_put(struct host *h, const struct survey_client *client, uint32_
 
 	ctl_put(conn, "node", "%u", nodeid);
 	ctl_put(conn, "name", "%s", clu_node_name(h->clu, nodeid));
-	if (answer == PEER_SILENT)
-		ctl_put(conn, "error", "%s", is_older(h, nodeid) ? "older" : "silent");
-	else if (answer != PEER_FRESH)
-		ctl_put(conn, "error", "slow");
+	if (host_peer_is_refused(h, nodeid)) {
+		ctl_put(conn, "error", "refused");
+		return;
+	}
+	if (answer != PEER_FRESH)
+		ctl_put(conn, "error", "%s", answer == PEER_SILENT ? "silent" : "slow");
 	if (answer != PEER_FRESH && answer != PEER_RECENT)
 		return;
 	ctl_put(conn, "age_ms", "%" PRIu64, loop_now_ms(h->loop) - report->begun_ms);
@@ -93,7 +90,7 @@ static bool client_waits(struct host *h, const struct survey_client *client)
 
 	for (uint32_t i = 0; i < h->view.member_count; i++)
 		waits |= answer_of(h, client, h->view.member[i]) != PEER_FRESH &&
-			 !is_older(h, h->view.member[i]);
+			 !host_peer_is_refused(h, h->view.member[i]);
 	return waits;
 }
 

@@ -179,9 +179,8 @@ static void on_reply(void *ctx, const char *key, const char *value)
 	if (!voter || strcmp(key, "text") != 0)
 		return;
 	voter->has_clvmd = true;
-	/* The first release cannot answer, and repairs have to work during an upgrade from it. */
-	if (!inquiry->code || inquiry->code == CM_E_CLU_VERSION)
-		reply_take(inquiry->view, inquiry->code ? "" : value, voter);
+	if (!inquiry->code)
+		reply_take(inquiry->view, value, voter);
 	else
 		(void)snprintf(voter->error, sizeof(voter->error), "%s", *value ? value : "error");
 }

@@ -57,7 +57,7 @@ static struct metadata_witness file_read(const char *dir, const char *vg_uuid, c
 	return witness;
 }
 
-/* Older releases read only the first line. @text may be NULL. */
+/* @text may be NULL. */
 static int file_write(const char *dir, const char *vg_uuid, struct metadata_witness witness,
 		      const char *text)
 {

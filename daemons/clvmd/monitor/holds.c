@@ -130,17 +130,6 @@ static int hold_release(const glob_t *files, const char *path, struct cm_errmsg 
 	return unlink(path) ? -errno : 0;
 }
 
-/* An older node would ignore a hold, and an older cmirrord counts no drain epochs. */
-static bool may_hold(const struct model *model)
-{
-	const struct model_lv *lv;
-
-	dm_list_iterate_items(lv, &model->lvs)
-		if (lv_is_active(lv) && lv->legs.states.gen && !lv->legs.drain_epoch)
-			return false;
-	return model->are_releases_known && !model->has_older_node;
-}
-
 int job_holds(struct job_run *run)
 {
 	struct cm_errmsg err = { "" };
@@ -154,7 +143,7 @@ int job_holds(struct job_run *run)
 		return -EAGAIN;
 	dm_list_iterate_items(vg, &run->model->vgs)
 		dm_list_iterate_items(pv, &vg->pvs)
-			if (pv->guard.wants_hold && may_hold(run->model))
+			if (pv->guard.wants_hold)
 				result = hold_take(pv, &err) ?: result;
 	if (!glob(PV_HOLDS_DIR "/*", 0, NULL, &files)) {
 		for (char **path = files.gl_pathv; *path; path++)

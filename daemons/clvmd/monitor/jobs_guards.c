@@ -14,11 +14,8 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "lib/activate/guard.h"
 #include "lib/daemon/alarm.h"
-#include "lib/daemon/peer_releases.h"
 #include "lib/device/lun_id.h"
 #include "lib/mirror/extent_map.h"
-
-#define PEERS_S 30
 
 /* Not a write filter of a move, nor the disk in memory that pads a leg. */
 static const struct model_pv *pv_find(const struct model_vg *vg, dev_t dev)
@@ -149,30 +146,14 @@ int job_drop_move(struct job_run *run)
 	return r;
 }
 
-int job_releases(struct job_run *run)
-{
-	struct cm_errmsg ignored;
-	int r = peer_releases_check(RELEASE_WITH_DEADLINE, PEERS_S, &ignored);
-
-	(void)run;
-	if (r == -ENOTCONN)
-		return r;
-	job_tell("", (struct fact){ .type = FACT_RELEASES, .has_older_node = r != 0 });
-	return 0;
-}
-
-static const char *obstacle_of(const struct model *model, const struct model_lv *lv)
+static const char *obstacle_of(const struct model_lv *lv)
 {
 	if (!lv->vg->deadline_s || !lv->images)
 		return NULL;
-	if (model->has_older_node)
-		return "another node runs a release before " RELEASE_WITH_DEADLINE;
 	if (!lv->uses_module)
 		return "it runs without the kernel module";
 	if (!guard_is_available())
 		return "the loaded kernel module is older than 0.4.0";
-	if (lv->legs.states.gen && !lv->legs.drain_epoch)
-		return "the running cmirrord is older than 0.4.0";
 	return NULL;
 }
 
@@ -185,7 +166,7 @@ static bool lacks_leg_states(const struct model_lv *lv)
 int job_guards(struct job_run *run)
 {
 	const struct model_lv *lv = run->lv;
-	const char *obstacle = obstacle_of(run->model, lv);
+	const char *obstacle = obstacle_of(lv);
 	char text[ALARM_TEXT_BYTES];
 	struct cm_errmsg err;
 	uint32_t hung = 0;
@@ -205,7 +186,7 @@ int job_guards(struct job_run *run)
 		       obstacle ?: err.text);
 	(void)alarm_raise(ALARM_NO_DEADLINE, lv->dm_uuid, lv->record.vg, lv->record.lv, text,
 			  hung ? "use cmirrorctl leg offline, or make the array's paths fail" :
-				 "upgrade all nodes and load the module; for a core log, run "
+				 "load the module of this release; for a core log, run "
 				 "lvconvert --mirrorlog mirrored");
 	return r;
 }

@@ -94,13 +94,13 @@ static void reply_line(void *objects, const char *key, const char *value)
 			    (!strcmp(key, "text") && *value);
 }
 
-/* A node may run it exclusively, or have an older release, whose commands send no heal-yield. */
-static bool some_node_objects(const char *dm_uuid, const char *verb)
+/* A node may run it exclusively, or fail to answer. */
+static bool some_node_objects(const char *dm_uuid)
 {
 	struct cm_errmsg ignored;
 	bool objects = false;
 
-	return cluster_request(REQUEST_S, reply_line, &objects, &ignored, "%s %s online", verb,
+	return cluster_request(REQUEST_S, reply_line, &objects, &ignored, "leg-change %s online",
 			       dm_uuid) || objects;
 }
 
@@ -155,8 +155,7 @@ int job_heal(struct job_run *run)
 
 	if (dmdev_info(lv->dm_uuid, &info, &err) || info.exists ||	/* by plain LVM */
 	    may_be_shared(lv->dm_uuid, run->model) ||
-	    some_node_objects(lv->dm_uuid, lv->listing.stale && !lv->listing.has_merge ?
-					   "leg-change" : "copy-query"))
+	    some_node_objects(lv->dm_uuid))
 		return JOB_DEFERRED;
 	/* A command may just have deactivated it on another node, in order to remove it. */
 	if (run->job->result == JOB_DEFERRED)
@@ -179,8 +178,8 @@ int healing_activate(const struct mir *mir, struct cm_errmsg *err)
 {
 	int r = -EAGAIN;
 
-	cm_err_set(err, "it is inactive, and an older release may manage it");
-	if (!may_be_shared(mir->dm_uuid, NULL) && some_node_objects(mir->dm_uuid, "leg-change"))
+	cm_err_set(err, "it is inactive, and another node may use it or does not answer");
+	if (!may_be_shared(mir->dm_uuid, NULL) && some_node_objects(mir->dm_uuid))
 		return -EPERM;
 	(void)poll(NULL, 0, SECOND_LOOK_MS);
 	cm_err_set(err, "a command is using the mirror");

@@ -22,7 +22,6 @@
 #define POLL_MS		2000U
 #define ALL_LOGS_MS	30000U
 #define OVERLAP_MS	5000U	/* clvmd counts several polls before it takes a mirror for synced */
-#define NEWS_PROTOCOL	5U
 #define WATCH_MS	600000U
 #define RETRY_GAP_MS	2000U
 #define OUTAGE_GAP_MS	30000U
@@ -147,7 +146,6 @@ static void on_legs(void *ctx, const char *uuid, const struct legs_report *repor
 	printf(MONITOR_LINE_DEGRADED " %d %s\n", legs_awaited(lv) != 0, lv->dm_uuid);
 }
 
-/* A cmirrord of the first release refuses the request, and still has logs. */
 static void legs_receive(struct observer *observer)
 {
 	struct pollfd *request = &observer->fd[FD_LEGS];
@@ -181,8 +179,7 @@ static int legs_ask(struct observer *observer)
 	char request[160];
 
 	if (observed_logs(observer) <= FEW_LOGS || observer->now_ms >= observer->all_logs_due_ms ||
-	    !model->has_cmirrord || model->protocol < NEWS_PROTOCOL ||
-	    model->logs_ms <= OVERLAP_MS) {
+	    !model->has_cmirrord || model->logs_ms <= OVERLAP_MS) {
 		observer->all_logs_due_ms = observer->now_ms + ALL_LOGS_MS;
 		observer->news_since_ms = 0;
 		return legs_ctl_watch_send(CMIRRORD_SOCKET, &(struct legs_cursor){ 0, 0 }, 0,

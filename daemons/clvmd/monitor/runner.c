@@ -76,7 +76,6 @@ static const struct {
 	[JOB_REDUNDANCY]   = { IN_CHILD, job_redundancy },
 	[JOB_SHARED_VGS]   = { IN_CHILD, job_shared_vgs },
 	[JOB_EVICTION]	   = { IN_URGENT_CHILD, job_eviction },
-	[JOB_RELEASES]	   = { IN_CHILD, job_releases },
 	[JOB_HOLDS]	   = { IN_URGENT_CHILD, job_holds },
 	[JOB_HIDE_PVS]	   = { IN_MONITOR, job_hide_pvs },
 	[JOB_HIDE_LUNS]	   = { IN_CHILD, job_hide_luns },

@@ -128,10 +128,6 @@ void planner_fact(struct model *model, const struct job *job, const struct fact 
 	case FACT_OFFLINE_PV:
 		pv_found_offline(job->object, fact);
 		break;
-	case FACT_RELEASES:
-		model->has_older_node = fact->has_older_node;
-		model->are_releases_known = true;
-		break;
 	case FACT_LV:
 		lv_listed(model, job, fact);
 		break;

@@ -45,7 +45,6 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_REDUNDANCY]   = { "redundancy",     1,  60,  300, 20, 20 },
 	[JOB_SHARED_VGS]   = { "shared-vgs",     1,  60,  300,  5, 20 },
 	[JOB_EVICTION]	   = { "eviction",       1, 3700, 3700, 0,  0 },
-	[JOB_RELEASES]	   = { "releases",       1,  60,  120,  2, 10 },
 	[JOB_HOLDS]	   = { "holds",          1,  60,  300,  1,  1 },
 	[JOB_HIDE_PVS]	   = { "hide-pvs",       1,   1,   60,  1,  1 },
 	[JOB_HIDE_LUNS]	   = { "hide-luns",      1,  60, 86400, 0,  0 },

@@ -23,7 +23,6 @@ int model_init(struct model *model)
 		.stale_alarms = JOB_OF(model, JOB_STALE_ALARMS),
 		.domains = JOB_OF(model, JOB_DOMAINS), .shared_vgs = JOB_OF(model, JOB_SHARED_VGS),
 		.eviction = JOB_OF(model, JOB_EVICTION), .holds = JOB_OF(model, JOB_HOLDS),
-		.releases = JOB_OF(model, JOB_RELEASES),
 		.hide_pvs = JOB_OF(model, JOB_HIDE_PVS), .hide_luns = JOB_OF(model, JOB_HIDE_LUNS),
 	};
 	dm_list_init(&model->vgs);

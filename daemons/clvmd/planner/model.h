@@ -266,12 +266,11 @@ struct model {
 	struct job stale_alarms, domains, shared_vgs, eviction;
 	struct job errors, reachable, settings, redundancy, stalls, expire, format;
 	struct job plain_lvm, local_stores;
-	bool are_releases_known, has_older_node;	/* one that knows no holds */
 	uint64_t hung_pvs;		/* a hash; 0 = none */
 	uint64_t hide_ms;		/* the earliest of those PVs */
 	uint64_t all_hung_ms;		/* last time that no VG with a deadline had a prompt PV */
 	uint64_t usable_ms;		/* last time that such a VG had one */
-	struct job releases, holds, hide_pvs, hide_luns;
+	struct job holds, hide_pvs, hide_luns;
 };
 
 /* 0 or -ENOMEM. */

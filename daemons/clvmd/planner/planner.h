@@ -15,8 +15,7 @@ uint64_t planner_run(struct model *model, uint64_t now_ms);
 struct fact {
 	enum {
 		FACT_PROBE, FACT_VG, FACT_PV, FACT_COPIES, FACT_LV, FACT_LVS_END, FACT_LEG,
-		FACT_STORE, FACT_ERRORS, FACT_SETTINGS, FACT_SHARED, FACT_POLICY, FACT_OFFLINE_PV,
-		FACT_RELEASES
+		FACT_STORE, FACT_ERRORS, FACT_SETTINGS, FACT_SHARED, FACT_POLICY, FACT_OFFLINE_PV
 	} type;
 	char uuid[CVW_DM_UUID_BYTES];	/* of the VG or PV, or the dm UUID of the LV */
 	union {
@@ -31,7 +30,7 @@ struct fact {
 			uint32_t deadline_s;
 			bool may_have_holds;
 		} policy;
-		bool has_older_node, is_offline;
+		bool is_offline;
 		struct lv_listing listing;
 		struct {
 			uint64_t gen;

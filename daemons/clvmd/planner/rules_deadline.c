@@ -13,19 +13,16 @@
 #define LUNS_MS		8000U	/* by then, the array's other LUNs are listed too */
 #define STUCK_MS	30000U
 #define SCAN_GAP_MS	10000U
-#define RELEASES_GAP_MS	2000U
-#define RELEASES_MS	30000U
 #define WATCHED_MS	5000U
 
 void rule_guards(struct plan *plan, struct model_lv *lv)
 {
-	uint64_t input = hash_add(lv->serial, 2 * lv->vg->deadline_s + !lv->legs.drain_epoch);
+	uint64_t input = hash_add(lv->serial, lv->vg->deadline_s);
 	bool is_concerned = lv->vg->deadline_s || lv->guards.input;
 	/* A new table may have guards for a deadline that the monitor has not read yet. */
 	bool is_known = lv->vg->deadline_s ||
 			(lv->vg->is_policy_known && lv->listed_ms > lv->changed_ms);
 
-	input = hash_add(input, plan->model->has_older_node);
 	for (uint32_t i = 0; i < lv->area_count; i++) {
 		is_concerned |= lv->area[i].pv->guard.dev || lv->area[i].pv->map;
 		input = hash_add(input, lv->area[i].pv->map);
@@ -217,9 +214,6 @@ void rule_deadline(struct plan *plan)
 		write_probes_plan(plan, vg);
 		has_deadline |= vg->deadline_s != 0;
 	}
-	if (has_deadline || model->are_holds_due)
-		(void)job_follow(&plan->schedule, &model->releases, model->cluster_changes + 1,
-				 (struct cadence){ RELEASES_GAP_MS, 0, RELEASES_MS });
 	(void)job_follow(&plan->schedule, &model->hide_pvs, input + has_deadline,
 			 (struct cadence){ 0, 0, has_deadline ? WATCHED_MS : NEVER });
 	if (model->hung_pvs)

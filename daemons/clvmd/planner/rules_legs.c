@@ -10,7 +10,6 @@
 #define SETTLE_MS	1000U	/* after a failure, the reloads come first */
 #define ASK_LIMIT_MS	20000U
 #define COMPARE_GAP_MS	100U
-#define DOMAINS_PROTOCOL 5U	/* of cmirrord */
 
 uint32_t legs_awaited(const struct model_lv *lv)
 {
@@ -274,7 +273,7 @@ void rule_domains(struct plan *plan)
 	struct model_lv *lv;
 	uint64_t input = 0;
 
-	if (model->protocol < DOMAINS_PROTOCOL) {
+	if (!model->has_cmirrord) {
 		model->domains.input = 0;
 		return;
 	}

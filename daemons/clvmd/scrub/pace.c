@@ -76,7 +76,7 @@ static void load_add(void *ctx, uint32_t nodeid, const char *text)
 	char *rest;
 
 	(void)nodeid;
-	/* The load of a node with an older release is unknown. */
+	/* The load of a node that does not answer is unknown. */
 	pace->is_idle &= text != NULL;
 	if (!text)
 		return;

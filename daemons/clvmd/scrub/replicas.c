@@ -56,7 +56,7 @@ static void digest_compare(void *ctx, uint32_t nodeid, const char *text)
 	struct sync *sync = ctx;
 	char *at = NULL;
 
-	/* The module of an older release passes on partial granules too. */
+	/* A node that does not answer may lack the module. */
 	sync->nodes->lacks_module |= !text || !strtoul(text, &at, 16);
 	if (!text)
 		return;

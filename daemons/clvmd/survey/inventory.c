@@ -178,7 +178,6 @@ void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_
 	doc_set_text(vg, "name", src->vg_name);
 	doc_set_text(vg, "uuid", dm_config_find_str(src->vg->child, "id", ""));
 	doc_set_number(vg, "seqno", dm_config_find_int64(src->vg->child, "seqno", 0));
-	doc_set(vg, "has_layouts", json_true());
 	vg_tags = mir_src_tags(src, &src->vg, 1);
 	for (node = src->pvs->child; node; node = node->sib) {
 		const char *uuid = dm_config_find_str(node->child, "id", "");

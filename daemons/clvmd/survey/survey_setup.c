@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * survey_setup.c - the report's "setup": fencing, votes, the module, units, ports and the settings
- * that all nodes should share. Older releases ignore it, as they know no accepted risk of a node.
+ * that all nodes should share.
  */
 #include <glob.h>
 #include <limits.h>

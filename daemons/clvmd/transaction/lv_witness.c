@@ -71,10 +71,10 @@ struct replies {
 	struct cm_errmsg failure;
 };
 
-/* A node that has left, or has an older release, has no evidence to give. */
+/* A node that has left has no evidence to give. */
 static bool is_failure(long code)
 {
-	return code && code != -EHOSTDOWN && code != -EOPNOTSUPP && code != CM_E_CLU_VERSION;
+	return code && code != -EHOSTDOWN;
 }
 
 static void reply_line(void *ctx, const char *key, const char *value)

@@ -131,22 +131,6 @@ static bool is_changing(const char *dm_uuid)
 	return !record_read(dm_uuid, &rec) && record_is_changing(&rec);
 }
 
-/* Nothing else keeps stock lvm from a mirror with a core log (mir.h). */
-static void check_legs_hidden(const struct found *found, const struct mir_live *live)
-{
-	char uuid[DMDEV_UUID_BYTES];
-	struct dmdev_info info;
-	struct cm_errmsg err;
-
-	if (live->has_log || !live->leg_count ||
-	    dmdev_info_by_dev(live->leg[0], &info, uuid, &err) || !info.exists ||
-	    strlen(uuid) > strlen(found->uuid))
-		return;
-	work_say("log %s was activated by an older release: until it is reactivated or changed, "
-		 "never run `lvm.plain lvchange --refresh` on it, nor on its VG",
-		 found->name);
-}
-
 /* No worker holds it any more, and a refresh changes no extents: it can always run again. */
 static void suspended_resume(const struct found *found, const struct mir_live *live)
 {
@@ -166,7 +150,7 @@ static void suspended_resume(const struct found *found, const struct mir_live *l
 	dmdev_udev_wait(&cookie);
 }
 
-static void scan_device(const struct found *found, bool is_first)
+static void scan_device(const struct found *found)
 {
 	struct cm_errmsg err;
 	struct mir_live live;
@@ -183,7 +167,7 @@ static void scan_device(const struct found *found, bool is_first)
 		work_say("log %s", err.text);
 		goto out;
 	}
-	/* The worker died after it was up, or before it went down; or was of an older release. */
+	/* The worker died after it was up, or before it went down. */
 	if (lock_fd >= 0 &&
 	    (rec.phase != RECORD_ACTIVE || rec.log_format != log_format_of(&live))) {
 		rec.phase = RECORD_ACTIVE;
@@ -193,8 +177,6 @@ static void scan_device(const struct found *found, bool is_first)
 			work_say("log %s", err.text);
 	}
 	say_mirror(&rec);
-	if (is_first)
-		check_legs_hidden(found, &live);
 	/* One that is open is told by who wants it gone. */
 	if (lock_fd >= 0 && leftover_remove(found->name, found->uuid, 0, &err) == -EIO)
 		work_say("log leftovers of %s: %s", found->name, err.text);
@@ -329,7 +311,7 @@ static int scan_prepare(struct work *w, struct cm_errmsg *err)
 		return r;
 	dmdev_list_hold();
 	for (uint32_t i = 0; i < list.count; i++)
-		scan_device(&list.at[i], w->is_first);
+		scan_device(&list.at[i]);
 	dmdev_list_release();
 	fs_thaw_abandoned();
 	record_each(scan_layered, NULL);

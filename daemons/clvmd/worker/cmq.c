@@ -198,7 +198,6 @@ int cmq_status(const char *uuid, struct cmq_status *status, struct cm_errmsg *er
 {
 	struct cmq_reader reader = { .status = status, .uuid = uuid ? uuid : "" };
 	char request[CTL_REQ_MAX] = "levels";
-	/* An older cmirrord ignores this argument, and lists all logs. */
 	int r = ctl_req_add(request, sizeof(request), "only", *reader.uuid ? reader.uuid : "-");
 
 	memset(status, 0, sizeof(*status));

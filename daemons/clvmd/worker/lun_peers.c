@@ -232,7 +232,7 @@ static void on_reply(void *ctx, const char *key, const char *value)
 	if (!strcmp(key, "code"))
 		batch->code = strtol(value, NULL, 10);
 	if (strcmp(key, "text") != 0 || batch->code == CM_E_CLU_VERSION ||
-	    batch->code == -EOPNOTSUPP || batch->code == -EHOSTDOWN)
+	    batch->code == -EHOSTDOWN)
 		return;
 	batch->has_error |= member_strike(batch) && batch->code;
 	if (batch->code || !*value)

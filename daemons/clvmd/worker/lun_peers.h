@@ -20,7 +20,7 @@ struct lun_inquiry {
 	bool is_yielding;	/* to a node with a lower ticket */
 	/* Of the last round: */
 	bool is_contested;	/* another node may be choosing LUNs at this moment */
-	bool lacks_member;	/* one has no clvmd, or an older one */
+	bool lacks_member;	/* one has no clvmd, or a refused one */
 };
 
 /* 0, or a negative errno with @err. */

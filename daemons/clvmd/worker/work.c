@@ -76,7 +76,7 @@ static bool word_take(struct work *w, const char *key, const char *value)
 	} flag[] = {
 		{ "auto", &w->is_auto }, { "all", &w->is_all }, { "sync", &w->is_sync },
 		{ "alone", &w->is_alone },
-		{ "whole", &w->was_whole }, { "first", &w->is_first },
+		{ "whole", &w->was_whole },
 		{ "reformat", &w->is_reformat }, { "empty", &w->is_empty },
 	};
 	const struct {

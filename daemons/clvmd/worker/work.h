@@ -40,7 +40,6 @@ struct work {
 	bool is_auto, is_all, is_sync, is_local_provider;
 	bool is_alone;		/* no quorum, or not known: do not wait for the lock manager */
 	bool is_empty;		/* initlog: the mirror holds no data */
-	bool is_first;		/* scan: since clvmd was started */
 	const char *access;	/* activate: "rw" or "ro" in place of the activation lists */
 	const char *own;	/* the request's own= if it was made on this node; else NULL */
 	const char *mode;	/* activate: "degraded" or "complete" in place of lvm.conf's */

@@ -40,8 +40,6 @@ static int confirm_off(struct work *w, struct cm_errmsg *err)
 			break;
 		(void)poll(NULL, 0, POLL_MS);
 	}
-	if (r == -EINVAL)
-		cm_err_set(err, "cmirrord runs an older release: systemctl restart cmirrord");
 	if (r || !waiting)
 		return r;
 	cm_err_set(err, "recovery of %lu mirror(s) still waits: their coordinator (COORD in "

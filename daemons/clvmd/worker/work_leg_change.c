@@ -75,5 +75,5 @@ static int leg_change(struct work *w, struct cm_errmsg *err)
 }
 
 const struct work_ops work_leg_change_ops = { .verb = "leg-change", .prepare = leg_change };
-/* Known only to the releases whose commands end the activation for a first copy. */
+/* Only 0.4.0 sends it. */
 const struct work_ops work_copy_query_ops = { .verb = "copy-query", .prepare = leg_change };

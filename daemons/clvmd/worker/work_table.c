@@ -16,7 +16,6 @@
 #include "lib/device/dmdev.h"
 #include "lib/mirror/extent_map.h"
 
-/* Whatever the layer: legs of an older release have none. */
 bool work_table_find(const struct mir_live *live, const struct mir_sub *sub, struct mir_dev *dev)
 {
 	char uuid[DMDEV_UUID_BYTES];

@@ -18,7 +18,7 @@
 
 #define REQUEST_TIMEOUT_S	50
 #define BUSY_WAIT_MS		15000U
-#define WITH_FOREIGN		"foreign"	/* the asking node reads the whole reply */
+#define WITH_FOREIGN		"foreign"	/* 0.4.0 gives the whole reply only with this */
 #define RETRY_MS		100
 
 /* ---- on every node ---- */
@@ -69,10 +69,6 @@ static int witness_tell(struct work *w, struct cm_errmsg *err)
 	r = is_running ? 0 : witness_read(WITNESS_DIRS, w->words, &record, err);
 	if (!r && !is_running)
 		r = witness_foreign_read(WITNESS_DIRS, w->words, &foreign, err);
-	if (foreign.gen > record.states.gen && strcmp(w->action, WITH_FOREIGN) != 0) {
-		cm_err_set(err, "it keeps another node's record, which needs a later release");
-		return -EOPNOTSUPP;
-	}
 	if (r || (!record.count && !foreign.gen) || reply_print(w, is_running, &record, &foreign))
 		return r;
 	cm_err_set(err, "its record is too long");

@@ -4,8 +4,8 @@
  * doc/internals/degraded.md). The reply to the request "witness LOG_UUID" (host_request.h) is a
  * list of hex numbers: whether the node runs the log, the generation, the masks of the current and
  * live legs, LEGS_MAX leg ids, and as many values of min_gen. What the node keeps for others
- * follows: the generation, and pairs of id and stale_gen (witness_summary.h). Older releases end
- * after the last leg id. Without a record the reply is empty.
+ * follows: the generation, and pairs of id and stale_gen (witness_summary.h). Without a record the
+ * reply is empty.
  */
 #ifndef CM_CLVMD_WORK_WITNESS_H
 #define CM_CLVMD_WORK_WITNESS_H

@@ -13,16 +13,6 @@ struct review {
 	json_t *accepted;	/* a set of "KIND:SUBJECT" */
 };
 
-/* The description of a VG may be that of an older release, which leaves these out. */
-static void acceptances_collect(const struct merge *merge, json_t *accepted)
-{
-	DOC_EACH_MEMBER(report, merge->reports)
-		DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
-			if (doc_number(vg, "seqno") ==
-			    doc_number(doc_get(merge->vgs, DOC_KEY(vg)), "seqno"))
-				(void)json_object_update(accepted, doc_get(vg, "accepted_setup"));
-}
-
 static json_t *problem_raise(const struct review *r, const json_t *finding, const char *subject)
 {
 	struct merge_key risk = merge_key("%s:%s", doc_text(finding, "kind"), subject);
@@ -121,7 +111,8 @@ void merge_setup(struct merge *merge, json_t *view)
 	json_auto_t *accepted = json_object();
 	struct review r = { merge, accepted };
 
-	acceptances_collect(merge, accepted);
+	DOC_EACH_MEMBER(vg, merge->vgs)
+		(void)json_object_update(accepted, doc_get(vg, "accepted_setup"));
 	doc_set(view, "accepted_risks", doc_sorted(accepted));
 	DOC_EACH(node, doc_get(view, "nodes")) {
 		findings_take(&r, node);

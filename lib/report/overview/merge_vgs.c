@@ -6,16 +6,10 @@
 
 #define NAMES_SHOWN	4
 
-/* An older release describes less. */
-static uint64_t rank_of(const json_t *vg)
-{
-	return 2 * doc_number(vg, "seqno") + doc_flag(vg, "has_layouts");
-}
-
 void merge_newest_vgs(json_t *newest, const json_t *report)
 {
 	DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
-		if (rank_of(vg) > rank_of(doc_get(newest, DOC_KEY(vg))))
+		if (doc_number(vg, "seqno") > doc_number(doc_get(newest, DOC_KEY(vg)), "seqno"))
 			doc_set(newest, DOC_KEY(vg), json_incref(vg));
 }
 

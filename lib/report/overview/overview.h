@@ -23,7 +23,7 @@ int overview_get(const char *socket, uint64_t spent_ms, json_t **view,
 
 /*
  * The view from an array with an answer for each member of clvmd's group, the asking node first:
- * { id, name, report, age_ms }, or { id, name, error } with "silent", "slow", "busy", "older",
+ * { id, name, report, age_ms }, or { id, name, error } with "silent", "slow", "busy", "refused",
  * "late" or "stopped". A node that is "slow" may have a recent report in place of a fresh one.
  * Pure; the result shares values with @answers.
  */

@@ -92,8 +92,7 @@ static json_t *failure_of(int result)
 
 	(void)gethostname(name, sizeof(name) - 1);
 	doc_set_text(answer, "name", name);
-	doc_set_text(answer, "error", result == -EOPNOTSUPP ? "older" :
-		     result == -EINPROGRESS ? "slow" : "busy");
+	doc_set_text(answer, "error", result == -EINPROGRESS ? "slow" : "busy");
 	if (result == -ECONNREFUSED)
 		doc_set_text(answer, "error", pacemaker_is_standby() ? "own-standby" : "stopped");
 	return answer;

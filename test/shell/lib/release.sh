@@ -9,6 +9,7 @@ release=$(release_of "$RIG_SCRIPT")
 
 version_dir() { echo "$versions/${1/release/$release}"; }
 is_first_release() { [ "$release" = "$first_release" ]; }
+is_previous_release() { [ "$release" = "$previous_release" ]; }
 release_mirrors_snapshots() { [[ $release != @(47986ff|7047565|6e8a77c) ]]; }
 
 # version_copy NODES VERSION: replaces the installed files, as a package manager does. Running

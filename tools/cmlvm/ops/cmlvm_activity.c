@@ -180,13 +180,12 @@ static bool has_leftover_devices(const struct vg_lv *lv)
 	return false;
 }
 
-/* An older release starts nothing late, and a silent node would only fail the operation. */
+/* A silent node would only fail the operation. */
 static void starting_line(void *is_starting, const char *key, const char *value)
 {
 	long code = strcmp(key, "code") ? 0 : strtol(value, NULL, 10);
 
-	*(bool *)is_starting |= code && code != -EOPNOTSUPP && code != CM_E_CLU_VERSION &&
-				code != -ETIMEDOUT;
+	*(bool *)is_starting |= code && code != -ETIMEDOUT;
 }
 
 /* A node whose storage is late has yet to activate the mirrors, unless an operation stops it. */

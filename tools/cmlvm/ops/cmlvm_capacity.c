@@ -13,7 +13,7 @@
 
 #define TIMEOUT_S 10
 
-/* The activation reports any other error. An older cmirrord does not know the request. */
+/* The activation reports any other error. */
 bool capacity_lacks_log(void)
 {
 	struct cm_errmsg err;

@@ -108,7 +108,7 @@ int join_also(const struct vg_lv *lv, const struct opts *opts)
 		r = temporary_begin(&origin.lv, &err);
 	if (!r)
 		return STOCK_OK;
-	if (r != -EINVAL) {	/* also the answer of an older clvmd */
+	if (r != -EINVAL) {
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;
 	}

@@ -84,7 +84,7 @@ static int check(struct rollback *r)
 		if (origin_read(m->snapshot, r->opts, &m->origin) ||
 		    change_is_refused(m->snapshot, r->opts))
 			return STOCK_FAILED;
-	if (!snapshot_set_is_supported(&r->member->origin.lv))
+	if (clvmd_ping())
 		return STOCK_FAILED;
 	for_each_member(m, r) {
 		int code = is_open(m) || !can_be_flagged(m, r->opts) ? STOCK_FAILED :

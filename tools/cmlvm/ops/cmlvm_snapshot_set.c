@@ -27,19 +27,6 @@ struct set_creation {
 	char name[VG_NAME_MAX];
 };
 
-bool snapshot_set_is_supported(const struct vg_lv *lv)
-{
-	struct lv_user node;
-
-	if (clvmd_ping())
-		return false;
-	if (!users_find_older(lv, &node))
-		return true;
-	(void)fprintf(stderr, "  clvmd on %s runs an older release, without snapshot sets: update "
-		      "it there first.\n", node.name);
-	return false;
-}
-
 /* An LV of another VG can be a PV of this one, and a PV's name can look like an LV's. */
 static bool names_lv(const char *word, const char *vg, const struct opts *opts)
 {
@@ -222,7 +209,7 @@ static int create(struct set_creation *set)
 	set->member->opts = set->opts;
 	for (size_t i = 1; i < set->count; i++)
 		set->member[i] = set->member[0];
-	code = snapshot_set_is_supported(set->origin) ? name_choose(set) : STOCK_FAILED;
+	code = clvmd_ping() ? STOCK_FAILED : name_choose(set);
 	for (size_t i = 0; code == STOCK_OK && i < set->count; i++)
 		code = member_check(set, i);
 	code = code ?: room_check(set) ?: creations_check_mirrors(set->member, set->count);

@@ -15,9 +15,6 @@
 
 /* lvcreate -s, whose first argument is @first. It passes unless others are LVs too. */
 int snapshot_set_create(const struct vg_lv *first, struct opts *opts);
-/* Can the cluster change a set with @lv? Prints why not. */
-bool snapshot_set_is_supported(const struct vg_lv *lv);
-
 /* ---- cmlvm_snapshot_rollback.c ---- */
 
 /* Merges all snapshots of @set, which are @members, or none. */

@@ -25,7 +25,7 @@ static void reply_line(void *ctx, const char *key, const char *value)
 	if (!strcmp(key, "code")) {
 		long code = strtol(value, NULL, 10);
 
-		/* An older release holds nothing back. */
+		/* Release 0.4.0 holds nothing back. */
 		replies->is_failure = code && code != -EOPNOTSUPP;
 	} else if (!strcmp(key, "text") && replies->is_failure) {
 		replies->has_failed = true;

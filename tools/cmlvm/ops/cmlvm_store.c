@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "lib/daemon/cluster_request.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/edit/mir_edit.h"
@@ -80,21 +79,10 @@ bool stores_are_mirrored(const struct vg_lv *lv, const struct opts *opts, struct
 	return has_any;
 }
 
-static void reply_line(void *is_refused, const char *key, const char *value)
+static bool nodes_can_mirror(struct cm_errmsg *why)
 {
-	*(bool *)is_refused |= !strcmp(key, "code") && strcmp(value, "0") != 0;
-}
-
-/* An older release cannot activate the origin of such a store, and does not know this request. */
-static bool nodes_can_mirror(const struct vg_lv *lv, struct cm_errmsg *why)
-{
-	bool has_older_node = false;
-
-	if (cluster_request(TIMEOUT_S, reply_line, &has_older_node, why, "copy-query %s online",
-			    lv->dm_uuid))
-		return false;
-	cm_err_set(why, "every node needs this release of clvmd, and log format 2");
-	return !has_older_node && log_copies_are_supported();
+	cm_err_set(why, "that needs clvmd, and log format 2");
+	return clvmd_is_running() && log_copies_are_supported();
 }
 
 bool stores_can_be_mirrored(const struct vg_lv *lv, uint32_t count, uint32_t legs,
@@ -107,7 +95,7 @@ bool stores_can_be_mirrored(const struct vg_lv *lv, uint32_t count, uint32_t leg
 
 	(void)snprintf(request, sizeof(request), "room count=%u", count);
 	cm_err_set(why, "its VG is unreadable");
-	return vg && nodes_can_mirror(lv, why) &&
+	return vg && nodes_can_mirror(why) &&
 	       !metadata_room_check(vg->text, lv->vg, vgtext_room(vg->pvs), as_legs, why) &&
 	       ctl_client_call(CMIRRORD_SOCKET, request, TIMEOUT_S, NULL, NULL, why) != -ENOSPC;
 }

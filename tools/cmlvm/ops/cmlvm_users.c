@@ -20,7 +20,7 @@
 struct users {
 	uint32_t own_nodeid;
 	bool is_quorate, is_busy;
-	struct lv_user node, exclusive, temporary, opener, older;
+	struct lv_user node, exclusive, temporary, opener;
 	unsigned int count;	/* without the temporary ones */
 };
 
@@ -41,13 +41,7 @@ static void reply_line(void *ctx, const char *key, const char *value)
 		(void)snprintf(users->node.name, sizeof(users->node.name), "%s", value);
 	if (!strcmp(key, "nodeid"))
 		users->node.nodeid = (uint32_t)strtoul(value, NULL, 10);
-	if (!strcmp(key, "code")) {
-		long code = strtol(value, NULL, 10);
-
-		users->is_busy |= code == -EBUSY;
-		if (code == -EOPNOTSUPP || code == CM_E_CLU_VERSION)
-			users->older = users->node;
-	}
+	users->is_busy |= !strcmp(key, "code") && strtol(value, NULL, 10) == -EBUSY;
 	if (strcmp(key, "text") != 0 || users->node.nodeid == users->own_nodeid)
 		return;
 	if (!strcmp(value, "open"))
@@ -81,15 +75,6 @@ static bool users_ask(const char *verb, const struct vg_lv *lv, struct users *us
 static bool users_read(const struct vg_lv *lv, struct users *users)
 {
 	return users_ask("lv-use", lv, users);
-}
-
-bool users_find_older(const struct vg_lv *lv, struct lv_user *node)
-{
-	struct users users;
-	bool is_found = users_read(lv, &users) && users.older.nodeid;
-
-	*node = users.older;
-	return is_found;
 }
 
 bool users_find_opener(const struct vg_lv *origin, struct lv_user *node)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* cmlvm_users.h - which other nodes have an LV active. Nodes before 0.4.0 do not tell. */
+/* cmlvm_users.h - which other nodes have an LV active. */
 #ifndef CM_CMLVM_USERS_H
 #define CM_CMLVM_USERS_H
 
@@ -13,8 +13,6 @@ struct lv_user {
 /* Does another node have @lv, or its origin, active exclusively? */
 bool users_find_owner(const struct vg_lv *lv, const struct opts *opts, struct lv_user *owner);
 
-/* Does any node not tell? */
-bool users_find_older(const struct vg_lv *lv, struct lv_user *node);
 /* Does another node have @origin, or a snapshot of it, open? */
 bool users_find_opener(const struct vg_lv *origin, struct lv_user *node);
 

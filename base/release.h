@@ -1,0 +1,8 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* release.h - which releases can share a cluster with this one. debian/cmirror.preinst agrees. */
+#ifndef CM_BASE_RELEASE_H
+#define CM_BASE_RELEASE_H
+
+#define CM_OLDEST_RELEASE "0.4.0"
+
+#endif
