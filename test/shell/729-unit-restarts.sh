@@ -47,6 +47,13 @@ if ! has_module 2; then
 	check_active vg/data 2
 fi
 
+echo "== an upgrade from a release before 0.4.0 stops while a mirror is active"
+on 2 "printf '#!/bin/sh\necho cmirrord 0.3.0\n' | install /dev/stdin /usr/local/sbin/cmirrord"
+said=$(fails on 2 "PATH=/usr/local/sbin:\$PATH dpkg --force-confold -i $(deb cmirror) 2>&1")
+[ "$(grep -c 'not upgraded: this node has cmirror 0.3.0' <<< "$said")" = 2 ] || die "$said"
+on 2 rm /usr/local/sbin/cmirrord
+check_active vg/data 2
+
 echo "== the enabled units bring the mirror back"
 on 2 'vgchange -aln vg && systemctl stop corosync && systemctl start corosync dlm lvmlocks clvmd'
 units_active 2 cmirror-active
