@@ -19,12 +19,9 @@ static int __init cmk_init(void)
 	r = cmk_nl_register();
 	if (r)
 		goto err_wq;
-	r = cmk_types_register();
-	if (r)
-		goto err_nl;
 	r = cmk_target_register();
 	if (r)
-		goto err_types;
+		goto err_nl;
 	r = guard_register();
 	if (r)
 		goto err_target;
@@ -37,8 +34,6 @@ err_guard:
 	guard_unregister();
 err_target:
 	cmk_target_unregister();
-err_types:
-	cmk_types_unregister();
 err_nl:
 	cmk_nl_unregister();
 err_wq:
@@ -54,7 +49,6 @@ static void __exit cmk_exit(void)
 	csnap_unregister();
 	guard_unregister();
 	cmk_target_unregister();
-	cmk_types_unregister();
 	cmk_nl_unregister();
 	destroy_workqueue(cmk_wq);
 }
@@ -66,7 +60,5 @@ MODULE_DESCRIPTION("device-mapper target and dirty log of clustered mirrors");
 MODULE_AUTHOR("cmirror developers");
 MODULE_LICENSE("GPL");
 MODULE_VERSION(CMK_VERSION);
-MODULE_ALIAS("dm-log-cmirror-disk");
-MODULE_ALIAS("dm-log-cmirror-core");
 MODULE_ALIAS("dm-cmirror");
 MODULE_ALIAS_GENL_FAMILY(CMIRROR_FAMILY);

@@ -4,15 +4,12 @@
  * doc/internals/kernel-module.md says why it is built like this.
  *
  *	cmk_main.c	load and unload
- *	cmk_log.c	the dirty log types: what dm-mirror calls
  *	cmk_life.c	an instance from ctr to dtr
- *	cmk_map.c	what is in sync, frozen, held; passes
+ *	cmk_map.c	what is in sync, frozen, held
  *	cmk_slot.c	marks, and this node's slot on the log device
  *	cmk_work.c	claims: of this node, and of others (freezes)
- *	cmk_clerk.c	what is done behind dm-mirror's back: lazy clears, ends of freezes, news
+ *	cmk_clerk.c	background work: lazy clears, ends of freezes, news
  *	cmk_legs.c	flushing the legs
- *	cmk_wake.c	waking dm-mirror's thread
- *	cmk_mirror.c	what dm-mirror says of itself
  *	cmk_nl.c	commands of the daemon; cmk_tell.c what it is told
  *	inflight.c	the target's writes in flight, per CPU
  *	io_worker.c	the workqueue on which a log may block
@@ -21,12 +18,11 @@
  *	mark_ahead.c	dirty bits that are set before they are needed
  *	membership.c	whether cmirrord has acted on the last membership change
  *	clear_batch.c	clearing the idle dirty bits
- *	target*.c	the target, which uses the log in place of dm-mirror (target.h)
+ *	target*.c	the target, which maps the I/O (target.h)
  *
- * Who runs where. kmirrord, one per mirror: flush, mark, clear, in_sync(1), is_remote_recovering,
- * get_resync_work, set_region_sync. Anybody, also in interrupts: in_sync(0). ioctl: ctr, resume,
- * suspends, dtr, status. The daemon's netlink calls: cmk_nl.c, under cmk_mutex. A workqueue: the
- * clerk and the wake. Interrupts: ends of bios.
+ * Who runs where. Submitters and the target's workqueue: marks, writes and copies. ioctl: ctr,
+ * resume, suspends, dtr, status. The daemon's netlink calls: cmk_nl.c, under cmk_mutex. cmk_wq: the
+ * clerk. Interrupts: ends of bios.
  *
  * cmk_log.lock (irqs off) guards all of struct cmk_log but what is said to be constant. It is a
  * leaf but for the per-CPU locks of inflight.c: nothing sleeps, allocates or submits under it.
@@ -45,7 +41,6 @@
 #include <linux/bitmap.h>
 #include <linux/completion.h>
 #include <linux/device-mapper.h>
-#include <linux/dm-dirty-log.h>
 #include <linux/list.h>
 #include <linux/mutex.h>
 #include <linux/spinlock.h>
@@ -130,10 +125,8 @@ struct cmk_freeze {
 	u64 id;			/* 0 = free */
 	u64 lo, hi;
 	unsigned long void_at;	/* jiffies: a write that still waits then asks for its region */
-	bool is_effective;	/* every write has seen it since */
 	bool is_told;		/* result holds */
-	unsigned long deadline;	/* jiffies, once effective */
-	u32 wait_ms;
+	unsigned long deadline;	/* jiffies: writes in flight are awaited until then */
 	u8 written[CMK_CLAIM_BYTES];	/* result: those that left the claim */
 	u8 out[CMK_CLAIM_BYTES];	/* not frozen by it any more: written, or thawed alone */
 };
@@ -155,18 +148,6 @@ struct cmk_assignment {
 	u64 claim_id;		/* 0 = free */
 	u64 region;
 	u32 io_gen;
-};
-
-/* What maps the I/O of a log: dm-mirror (cmk_log.c) or the target (target.c). */
-struct cmk_frontend {
-	/* The log's arguments are parsed, and the daemon has not seen the instance yet. */
-	int (*init)(struct cmk_log *log);
-	void (*exit)(struct cmk_log *log);	/* also when init failed or did not run */
-	int (*preresume)(struct cmk_log *log);	/* optional; an error refuses the start */
-	/* Under log->lock, in any context. */
-	void (*wake)(struct cmk_log *log);	/* held writes may go on, or a claim has come */
-	void (*page_written)(struct cmk_log *log);	/* optional; also after an error */
-	void (*legs_changed)(struct cmk_log *log);	/* NULL: cannot run log format 2 */
 };
 
 /* A write of the target. */
@@ -198,8 +179,7 @@ struct cmk_log {
 	struct list_head list;
 	u64 luid;			/* ascending in the list */
 	struct dm_target *ti;
-	const struct cmk_frontend *frontend;
-	struct cmk_inflight __percpu *inflight;	/* NULL with dm-mirror */
+	struct cmk_inflight __percpu *inflight;
 	struct cmk_io_worker *io_worker;
 	u32 copies_max;
 	u32 data_legs;			/* mask; 0 with log format 1 */
@@ -217,7 +197,7 @@ struct cmk_log {
 	/* Under the lock from here on. Every I/O reads this part, which rarely changes. */
 	u8 state;			/* enum cmirror_state */
 	u64 wanted_region;		/* with CMIRROR_ASK_REGION */
-	u8 mode, want_mode;		/* enum cmirror_mode */
+	u8 mode;			/* enum cmirror_mode */
 	bool oos_durable;
 	bool may_balance;		/* CMIRROR_A_BALANCE; read without the lock */
 	bool is_clearing;		/* writes must take the lock (inflight.c) */
@@ -233,36 +213,28 @@ struct cmk_log {
 	u64 epoch, uuid_hash;
 	u32 sticky_ms;
 
-	/* regions: what holds, what is to hold from the next boundary on */
-	unsigned long *oos, *want_oos;
-	unsigned long *frozen, *want_frozen;
-
+	/* bitmaps of regions */
+	unsigned long *oos;		/* out of sync */
+	unsigned long *frozen;		/* in the claim of another node */
 	unsigned long *marks;		/* the slot as wanted */
 	unsigned long *durable;		/* of these: on disk */
-	unsigned long *used;		/* of these: not merely marked ahead; target only */
+	unsigned long *used;		/* of these: not merely marked ahead */
 	unsigned long *copying;		/* regions in assigned[] */
-	unsigned long *dirty;		/* dm-mirror writes there, or has not cleared it yet */
-	unsigned long *recent;		/* marked or cleared since the last batch of clears */
+	unsigned long *dirty;		/* had a write in flight at cmk_dirty_refresh() */
+	unsigned long *recent;		/* marked or written since the last batch of clears */
 	unsigned long *failed;		/* a write failed there; until FAILED_DONE */
-	unsigned long *nosync;		/* one failed, ever: dm-mirror may not mark it again */
 	unsigned long *voids;		/* a write has waited there for as long as it must */
 
 	spinlock_t lock ____cacheline_aligned_in_smp;	/* see above */
 	wait_queue_head_t wait;		/* pages written, answers of the daemon */
 	u64 oos_count;
-	u64 changed_lo, changed_hi;	/* words in which the want_ maps may differ */
-	bool in_pass;
-	bool has_held;			/* a write waits in dm-mirror for a change of them */
+	bool has_held;			/* a write waits for a change of oos, frozen or mode */
 	struct cmk_scatter scatter;
-	u64 mark_count, nosync_count;
+	u64 mark_count;
 	u64 set_gen;			/* of marks */
-	u64 flushed_gen;		/* all marks up to it were durable in a flush */
-	bool has_refused;		/* a mark that cannot be written: the next flush fails */
-	bool ignores_errors;		/* the table has no handle_errors: never started */
 
 	struct cmk_claim claim[CMIRROR_CLAIMS];
 	struct cmk_freeze freeze[CMIRROR_FREEZES];
-	u32 freezes_open;		/* not told yet */
 	struct cmk_assignment assigned[CMK_COPIES_MAX];
 
 	/* lazy clears, flushes */
@@ -279,16 +251,6 @@ struct cmk_log {
 	struct work_struct write_work;	/* pages that clears have changed */
 	bool is_closing;		/* dtr: the clerk does nothing any more */
 
-	/* waking kmirrord */
-	struct work_struct wake_work;
-	struct bio wake_bio;
-	struct bio_vec wake_vec;
-	struct page *wake_buf;
-	struct task_struct *wake_task;	/* its read must reach kmirrord */
-	bool wake_busy, wake_again, wake_stop;
-	bool wake_hit;			/* it has reached in_sync(), so kmirrord runs */
-	bool wake_ok;			/* the last one was no error */
-
 	struct cmirror_stats stats;
 };
 
@@ -297,16 +259,13 @@ extern struct list_head cmk_logs;		/* under cmk_mutex */
 extern struct workqueue_struct *cmk_wq;		/* WQ_MEM_RECLAIM; submits no I/O */
 extern struct genl_family cmk_family;
 
-/* ---- cmk_log.c ---- */
-int cmk_types_register(void);
-void cmk_types_unregister(void);
-/* The log's words of a status or table line. Returns their length. */
-unsigned int cmk_log_status(const struct cmk_log *log, status_type_t type, char *result,
-			    unsigned int maxlen);
-
 /* ---- target.c ---- */
 int cmk_target_register(void);
 void cmk_target_unregister(void);
+/* The log calls these under log->lock, in any context. */
+void cmk_target_wake(struct cmk_log *log);	/* held writes may go on, or a claim has come */
+void cmk_target_page_written(struct cmk_log *log);	/* also after an error */
+void cmk_target_legs_changed(struct cmk_log *log);
 
 /* ---- inflight.c ---- */
 int cmk_inflight_create(struct cmk_log *log);
@@ -318,7 +277,7 @@ void cmk_write_start(struct cmk_log *log, struct cmk_write *write);
 /* Any context. Returns whether a copy on this node waits for it. */
 bool cmk_write_end(struct cmk_log *log, struct cmk_write *write);
 /*
- * The rest is called under log->lock, and does nothing with dm-mirror.
+ * The rest is called under log->lock.
  *
  * Brings log->dirty up to date for lo <= r < hi. A write that is not found sees every change that
  * the caller made before.
@@ -380,12 +339,15 @@ bool cmk_batch_run(struct cmk_log *log);
 
 /* ---- cmk_life.c ---- */
 void cmk_luids_init(void);
-/* The new instance, or ERR_PTR with ti->error set. */
-struct cmk_log *cmk_create(const struct cmk_frontend *frontend, struct dm_target *ti,
-			   unsigned int argc, char **argv, bool is_core);
-void cmk_destroy(struct cmk_log *log);
+/* The new instance, which the daemon does not know yet, or ERR_PTR with ti->error set. */
+struct cmk_log *cmk_create(struct dm_target *ti, unsigned int argc, char **argv, bool is_core);
+/* Lists it, and waits until the daemon has accepted it. After an error it is not listed. */
+int cmk_announce(struct cmk_log *log);
+/* Undoes that. When it returns, the log has no I/O in flight and no longer calls the target. */
+void cmk_withdraw(struct cmk_log *log);
+void cmk_destroy(struct cmk_log *log);	/* it is not listed */
 int cmk_resume(struct cmk_log *log);
-int cmk_presuspend(struct cmk_log *log);
+void cmk_presuspend(struct cmk_log *log);
 int cmk_postsuspend(struct cmk_log *log);
 /* Under cmk_mutex. NULL when there is none. */
 struct cmk_log *cmk_find(u64 luid);
@@ -395,30 +357,22 @@ int cmk_answer(struct cmk_log *log, u32 ask, int error);
 /* ---- cmk_map.c: under log->lock, if not said otherwise ---- */
 int cmk_maps_create(struct cmk_log *log);
 void cmk_maps_destroy(struct cmk_log *log);
-/* No lock: bits are read atomically. */
-bool cmk_is_oos(const struct cmk_log *log, u64 region);
 void cmk_oos_change(struct cmk_log *log, u8 op, u64 first, const u8 *bits, u32 bytes);
-/* At once: a write has failed on a leg, or may go to one leg only. */
+/* Without leg states: a write or a copy has failed on a leg. */
 void cmk_failed(struct cmk_log *log, u64 region);
 void cmk_frozen_change(struct cmk_log *log, u64 lo, u64 hi, bool is_frozen);
-/* Does a freeze or the mode hold a write? The front end is woken when that may have changed. */
+void cmk_mode_change(struct cmk_log *log, u8 mode);
+/* Does a freeze or the mode hold a write? The target is woken when that may have changed. */
 bool cmk_region_is_held(struct cmk_log *log, u64 region);
-/* Must a write wait? Begins a pass. @is_doubtful: it must not be done with this table. */
-bool cmk_write_is_held(struct cmk_log *log, u64 region, bool is_doubtful);
-/* A boundary: what is to hold, holds. */
-void cmk_apply(struct cmk_log *log);
-/* After a change: apply it now, if no pass runs. */
-void cmk_changed(struct cmk_log *log);
 
 /* ---- cmk_slot.c ---- */
 int cmk_pages_create(struct cmk_log *log);
 void cmk_pages_destroy(struct cmk_log *log);	/* no write is under way */
-bool cmk_is_durable(const struct cmk_log *log, u64 region);	/* under log->lock */
-void cmk_mark(struct cmk_log *log, u64 region);			/* under log->lock */
-void cmk_unmark(struct cmk_log *log, u64 region);		/* under log->lock */
+void cmk_mark(struct cmk_log *log, u64 region);		/* under log->lock; it has none */
+void cmk_unmark(struct cmk_log *log, u64 region);	/* under log->lock */
 /*
  * Write the pages that clears have changed, in a worker of its own. Those with new marks are left
- * to cmk_flush(), which comes at the end of the pass that made them: one write for both.
+ * to cmk_pages_write(), which the target calls for the writes that wait: one write for both.
  */
 void cmk_pages_write_later(struct cmk_log *log);
 /* Start writing every page that is due, with new marks too. Does not wait for the disk. */
@@ -434,8 +388,6 @@ bool cmk_pages_are_rewritten(const struct cmk_log *log);
 bool cmk_has_older_page(const struct cmk_log *log, u32 io_gen);	/* in flight */
 /* Under log->lock. When the first that failed is to be tried again, if one is. */
 bool cmk_pages_retry(const struct cmk_log *log, unsigned long *when);
-/* Wait until every mark set before is durable. 0 or -EIO. May sleep, and does. */
-int cmk_flush(struct cmk_log *log);
 bool cmk_pages_are_idle(struct cmk_log *log);			/* takes log->lock */
 
 /* ---- cmk_work.c: under log->lock ---- */
@@ -451,8 +403,8 @@ bool cmk_work_next(struct cmk_log *log, u64 *region);
 u32 cmk_work_skipped_legs(struct cmk_log *log, u64 region);	/* which is being copied */
 /* It was handed out, and is not copied; no claim has any more of them. */
 void cmk_work_stop(struct cmk_log *log, u64 region);
-/* Was it handed out? Then it is not any more. */
-bool cmk_work_done(struct cmk_log *log, u64 region, bool ok);
+/* It was handed out, and is not any more. */
+void cmk_work_done(struct cmk_log *log, u64 region, bool ok);
 /* It is not copied, even if it was told so: a write has failed there since. */
 void cmk_claims_spoil(struct cmk_log *log, u64 region);
 void cmk_claims_look(struct cmk_log *log);
@@ -486,23 +438,6 @@ void cmk_legs_put(struct cmk_legs *legs);
  * A leg that has not answered by then has failed. No cmk_clerk_wake() comes of them afterwards.
  */
 void cmk_legs_leave(struct cmk_log *log);
-
-/* ---- cmk_wake.c ---- */
-int cmk_wake_create(struct cmk_log *log);
-void cmk_wake_destroy(struct cmk_log *log);
-void cmk_wake(struct cmk_log *log);		/* under log->lock */
-void cmk_wake_allow(struct cmk_log *log);
-/* No read is under way when it returns, and none comes. May sleep. */
-void cmk_wake_forbid(struct cmk_log *log);
-
-/* ---- cmk_mirror.c ---- */
-/* Has the table "handle_errors"? Or a negative errno. May sleep. */
-int cmk_mirror_handles_errors(struct cmk_log *log);
-/*
- * Has a leg, or the first one, had an error of any kind since the table was loaded? In kmirrord
- * only.
- */
-bool cmk_mirror_has_failed(struct cmk_log *log, bool first_only);
 
 /* ---- cmk_nl.c, cmk_tell.c ---- */
 int cmk_nl_register(void);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * cmk_clerk.c - what is done behind dm-mirror's back, one run at a time per instance: pages that
+ * cmk_clerk.c - the log's background work, one run at a time per instance: pages that
  * clears have changed, flushes of the legs, lazy clears, ends of freezes, news for the daemon. It
  * submits no I/O itself: that blocks when a device does, and the daemon would hear nothing, neither
  * the end of a freeze that another node waits for, nor of the suspend that is to repair the mirror.
  *
  * Lazy clears, from a snapshot. t0: the flush of the legs begins. t1: it has ended. A mark may go
- * only if nothing was written there since before t0. `recent` has every region marked or cleared
+ * only if nothing was written there since before t0. `recent` has every region marked or written
  * since the end of the last batch, so what is neither dirty nor recent at t1 was idle at t0 and
  * ever since. A mark of a region out of sync stays until the bit that says so is durable.
  *

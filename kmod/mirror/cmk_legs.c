@@ -2,15 +2,14 @@
 /*
  * cmk_legs.c - flushing the legs' caches.
  *
- * dm-mirror has a function for that, but it uses the mirror's own parts, which are gone before our
- * dtr is called; and it waits: with a leg that queues for want of a path it would wait for ever,
- * and with it the suspend that is to repair the mirror. So the legs are opened here, the flush is
- * asynchronous, and an instance can leave its legs behind: they are closed when the flush ends.
+ * A flush of a leg that queues for want of a path may never end, and must not hold up the suspend
+ * that is to repair the mirror. So the legs are opened here once more, the flush is asynchronous,
+ * and an instance can leave its legs behind: they are closed when the flush ends.
  */
 #include <linux/module.h>
 #include <linux/slab.h>
 
-#include "mirror/cmk.h"
+#include "mirror/target.h"
 
 struct cmk_leg {
 	struct bio flush;
@@ -26,7 +25,6 @@ struct cmk_legs {
 	struct work_struct close_work;	/* closing sleeps */
 	spinlock_t lock;		/* of log; irqs off; outside log->lock */
 	struct cmk_log *log;		/* NULL: left behind */
-	int open_error;
 	u32 count;
 	atomic_t pending;		/* flushes under way, + 1 while they are submitted */
 	bool is_running;
@@ -203,20 +201,17 @@ bool cmk_legs_flushed(struct cmk_legs *legs, int *error)
 
 /* ---- open ---- */
 
-/* Called by dm-mirror for each of its legs. */
-static int leg_open(struct dm_target *ti, struct dm_dev *dev, sector_t start, sector_t len,
-		    void *data)
+static int legs_open(struct cmk_legs *legs, const struct target *target)
 {
-	struct cmk_legs *legs = data;
+	int r;
 
-	if (legs->count == CMK_LEGS_MAX) {
-		legs->open_error = -E2BIG;
-		return 0;
+	for (; legs->count < target->leg_count; legs->count++) {
+		r = cmk_bdev_open(target->leg[legs->count].dev->bdev->bd_dev, NULL,
+				  &legs->leg[legs->count].bdev);
+		if (r)
+			return r;
 	}
-	legs->open_error = cmk_bdev_open(dev->bdev->bd_dev, NULL, &legs->leg[legs->count].bdev);
-	if (!legs->open_error)
-		legs->count++;
-	return legs->open_error;
+	return 0;
 }
 
 struct cmk_legs *cmk_legs_open(struct cmk_log *log)
@@ -237,13 +232,9 @@ struct cmk_legs *cmk_legs_open(struct cmk_log *log)
 	legs->io_worker = log->io_worker;
 	refcount_inc(&log->io_worker->users);
 	__module_get(THIS_MODULE);	/* our table holds it */
-	if (log->ti->type->iterate_devices)
-		log->ti->type->iterate_devices(log->ti, leg_open, legs);
-	else
-		legs->open_error = -EOPNOTSUPP;
-	if (!legs->open_error)
+	r = legs_open(legs, cmk_target_of(log));
+	if (!r)
 		return legs;
-	r = legs->open_error;
 	legs->log = NULL;
 	cmk_legs_put(legs);
 	return ERR_PTR(r);

@@ -130,9 +130,9 @@ static int args_parse(struct cmk_log *log, unsigned int argc, char **argv, bool 
 	return -E2BIG;
 }
 
-static void log_free(struct cmk_log *log)
+void cmk_destroy(struct cmk_log *log)
 {
-	log->frontend->exit(log);
+	cmk_inflight_destroy(log);
 	cmk_io_worker_put(log->io_worker);
 	cmk_pages_destroy(log);
 	cmk_maps_destroy(log);
@@ -140,42 +140,7 @@ static void log_free(struct cmk_log *log)
 	kvfree(log);
 }
 
-static int log_create(const struct cmk_frontend *frontend, struct dm_target *ti, unsigned int argc,
-		      char **argv, bool is_core, struct cmk_log **out)
-{
-	struct cmk_log *log = kvzalloc(sizeof(*log), GFP_KERNEL);
-	int r;
-
-	ti->error = "Cannot allocate the log";
-	if (!log)
-		return -ENOMEM;
-	log->ti = ti;
-	log->frontend = frontend;
-	log->copies_max = 1;
-	log->state = CMIRROR_NEW;
-	spin_lock_init(&log->lock);
-	init_waitqueue_head(&log->wait);
-	INIT_DELAYED_WORK(&log->clerk, cmk_clerk);
-	INIT_WORK(&log->write_work, cmk_write_work);
-	INIT_LIST_HEAD(&log->list);
-	log->io_worker = cmk_io_worker_create();
-	r = log->io_worker ? args_parse(log, argc, argv, is_core) : -ENOMEM;
-	if (!r)
-		r = cmk_maps_create(log);
-	if (!r && !is_core)
-		r = cmk_pages_create(log);
-	if (!r)
-		r = frontend->init(log);
-	if (r) {
-		log_free(log);
-		return r;
-	}
-	*out = log;
-	return 0;
-}
-
-struct cmk_log *cmk_create(const struct cmk_frontend *frontend, struct dm_target *ti,
-			   unsigned int argc, char **argv, bool is_core)
+struct cmk_log *cmk_create(struct dm_target *ti, unsigned int argc, char **argv, bool is_core)
 {
 	struct cmk_log *log;
 	int r;
@@ -185,9 +150,35 @@ struct cmk_log *cmk_create(const struct cmk_frontend *frontend, struct dm_target
 		ti->error = "cmirrord is not running";
 		return ERR_PTR(-ENOTCONN);
 	}
-	r = log_create(frontend, ti, argc, argv, is_core, &log);
-	if (r)
+	ti->error = "Cannot allocate the log";
+	log = kvzalloc(sizeof(*log), GFP_KERNEL);
+	if (!log)
+		return ERR_PTR(-ENOMEM);
+	log->ti = ti;
+	log->state = CMIRROR_NEW;
+	spin_lock_init(&log->lock);
+	init_waitqueue_head(&log->wait);
+	INIT_DELAYED_WORK(&log->clerk, cmk_clerk);
+	INIT_WORK(&log->write_work, cmk_write_work);
+	log->io_worker = cmk_io_worker_create();
+	r = log->io_worker ? args_parse(log, argc, argv, is_core) : -ENOMEM;
+	if (!r)
+		r = cmk_maps_create(log);
+	if (!r && !is_core)
+		r = cmk_pages_create(log);
+	if (!r)
+		r = cmk_inflight_create(log);
+	if (r) {
+		cmk_destroy(log);
 		return ERR_PTR(r);
+	}
+	return log;
+}
+
+int cmk_announce(struct cmk_log *log)
+{
+	int r;
+
 	mutex_lock(&cmk_mutex);
 	log->luid = ++luid_last;	/* the list is in their order: INSTANCES */
 	list_add_tail(&log->list, &cmk_logs);
@@ -195,17 +186,16 @@ struct cmk_log *cmk_create(const struct cmk_frontend *frontend, struct dm_target
 	r = ask_and_wait(log, CMIRROR_ASK_CTR, CMK_CTR_WAIT_S * HZ, false);
 	if (r) {
 		DMERR("%s: table refused (%d): see cmirrord's messages", log->uuid, r);
-		cmk_destroy(log);
-		ti->error = "cmirrord did not accept the table";
-		return ERR_PTR(r);
+		log->ti->error = "cmirrord did not accept the table";
+		cmk_withdraw(log);
 	}
-	return log;
+	return r;
 }
 
-void cmk_destroy(struct cmk_log *log)
+void cmk_withdraw(struct cmk_log *log)
 {
 	mutex_lock(&cmk_mutex);
-	list_del_init(&log->list);
+	list_del(&log->list);
 	mutex_unlock(&cmk_mutex);
 	WRITE_ONCE(log->is_closing, true);
 	cmk_legs_leave(log);
@@ -213,23 +203,20 @@ void cmk_destroy(struct cmk_log *log)
 	cancel_delayed_work_sync(&log->clerk);
 	cancel_work_sync(&log->write_work);
 	cmk_tell_gone(log->luid);
-	log_free(log);
 }
 
 /* ---- resume ---- */
 
 /*
- * Nothing is known: all out of sync, until the daemon has said more. Only what has failed stays so:
- * dm-mirror's hash has not forgotten it either.
+ * Nothing is known: all out of sync, until the daemon has said more. Only what has failed is kept,
+ * because the daemon may not have heard of it.
  */
 static void maps_forget(struct cmk_log *log)
 {
 	u64 count = log->region_count;
 
 	bitmap_fill(log->oos, count);
-	bitmap_fill(log->want_oos, count);
 	bitmap_zero(log->frozen, count);
-	bitmap_zero(log->want_frozen, count);
 	bitmap_zero(log->marks, count);
 	bitmap_zero(log->durable, count);
 	bitmap_zero(log->used, count);
@@ -248,16 +235,12 @@ static void forget(struct cmk_log *log)
 	cmk_states_reset(log);
 	memset(log->claim, 0, sizeof(log->claim));
 	memset(log->freeze, 0, sizeof(log->freeze));
-	log->freezes_open = 0;
 	memset(&log->scatter, 0, sizeof(log->scatter));
 	memset(log->assigned, 0, sizeof(log->assigned));
 	log->may_balance = false;
 	log->mode = CMIRROR_MODE_NONE;
-	log->want_mode = CMIRROR_MODE_NONE;
-	log->in_pass = false;
 	log->has_held = false;
 	log->log_failed = false;
-	log->has_refused = false;
 	log->flush_failed = false;
 	log->flush_id = 0;
 	log->flushing_id = 0;
@@ -307,9 +290,7 @@ int cmk_resume(struct cmk_log *log)
 	forget(log);
 	log->state = CMIRROR_RESUMING;
 	spin_unlock_irq(&log->lock);
-	r = log->frontend->preresume ? log->frontend->preresume(log) : 0;
-	if (!r)
-		r = legs_set(log);
+	r = legs_set(log);
 	if (!r)
 		r = ask_and_wait(log, CMIRROR_ASK_RESUME, CMK_RESUME_WAIT_S * HZ, false);
 	if (r)
@@ -319,7 +300,7 @@ int cmk_resume(struct cmk_log *log)
 
 /* ---- suspend ---- */
 
-int cmk_presuspend(struct cmk_log *log)
+void cmk_presuspend(struct cmk_log *log)
 {
 	spin_lock_irq(&log->lock);
 	if (log->state == CMIRROR_RUNNING) {
@@ -328,7 +309,6 @@ int cmk_presuspend(struct cmk_log *log)
 		cmk_ask(log, CMIRROR_ASK_PRESUSPEND);
 	}
 	spin_unlock_irq(&log->lock);
-	return 0;
 }
 
 /*
@@ -343,7 +323,6 @@ int cmk_postsuspend(struct cmk_log *log)
 	was_live = cmk_is_live(log) || log->state == CMIRROR_STOPPING;
 	if (was_live) {
 		log->state = CMIRROR_STOPPING;
-		bitmap_zero(log->dirty, log->region_count);
 		cmk_states_fail(log, log->states.abandoned);
 	}
 	spin_unlock_irq(&log->lock);

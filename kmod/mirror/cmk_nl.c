@@ -212,7 +212,6 @@ static int do_oos(struct genl_info *info, struct cmk_log *log)
 	spin_lock_irq(&log->lock);
 	cmk_oos_change(log, nla_get_u8(info->attrs[CMIRROR_A_OP]), first,
 		       nla_data(info->attrs[CMIRROR_A_BITS]), bytes);
-	cmk_changed(log);
 	spin_unlock_irq(&log->lock);
 	return 0;
 }
@@ -224,13 +223,12 @@ static int do_mode(struct genl_info *info, struct cmk_log *log)
 	if (!has(info, CMIRROR_A_MODE) || !has(info, CMIRROR_A_OOS_DURABLE))
 		return -EINVAL;
 	spin_lock_irq(&log->lock);
-	log->want_mode = nla_get_u8(info->attrs[CMIRROR_A_MODE]);
+	cmk_mode_change(log, nla_get_u8(info->attrs[CMIRROR_A_MODE]));
 	/* A read that sees this also sees the out-of-sync bits pushed before it. */
 	smp_store_release(&log->may_balance, balance && nla_get_u8(balance));
 	/* What has failed here the daemon has not on disk, or has not heard of when it said so. */
 	log->oos_durable = nla_get_u8(info->attrs[CMIRROR_A_OOS_DURABLE]) &&
 			   find_first_bit(log->failed, log->region_count) >= log->region_count;
-	cmk_changed(log);
 	spin_unlock_irq(&log->lock);
 	return 0;
 }
@@ -278,7 +276,7 @@ static int do_freeze(struct genl_info *info, struct cmk_log *log)
 		return r;
 	if (!has(info, CMIRROR_A_WAIT_MS) || !has(info, CMIRROR_A_PATIENCE_MS))
 		return -EINVAL;
-	what.wait_ms = nla_get_u32(info->attrs[CMIRROR_A_WAIT_MS]);
+	what.deadline = jiffies + msecs_to_jiffies(nla_get_u32(info->attrs[CMIRROR_A_WAIT_MS]));
 	what.void_at = msecs_to_jiffies(nla_get_u32(info->attrs[CMIRROR_A_PATIENCE_MS]));
 	what.void_at += jiffies + (what.void_at != 0);	/* this jiffy is partly over */
 	spin_lock_irq(&log->lock);
@@ -624,12 +622,11 @@ static int released(struct notifier_block *nb, unsigned long event, void *data)
 		spin_lock_irq(&log->lock);
 		log->told = 0;	/* the next one has heard nothing */
 		WRITE_ONCE(log->may_balance, false);
-		log->want_mode = min_t(u8, log->want_mode, CMIRROR_MODE_IN_SYNC);
+		cmk_mode_change(log, min_t(u8, log->mode, CMIRROR_MODE_IN_SYNC));
 		if (cmk_has_leg_states(log)) {
 			cmk_claims_stop(log);
-			log->frontend->wake(log);
+			cmk_target_wake(log);
 		}
-		cmk_changed(log);
 		spin_unlock_irq(&log->lock);
 	}
 	cmk_membership_unwatch();

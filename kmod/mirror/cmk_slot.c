@@ -5,10 +5,10 @@
  * Only this file writes the slot while the instance runs. Format: doc/internals/disk-format.md,
  * "bitmap page"; lib/format/disk_page.c is its other writer and its reader.
  *
- * Group commit: all marks of a pass go out with one write per page; marks that come while a write
- * is under way go with the next. One write of a page is under way at a time, and it carries the
- * bits as they were when it was submitted. A mark that was cleared counts as new when it is set
- * again, even if the disk has not heard of the clear: its write comes after that of the clear.
+ * Group commit: all new marks of a page go out with one write; marks that come while a write is
+ * under way go with the next. One write of a page is under way at a time, and it carries the bits
+ * as they were when it was submitted. A mark that was cleared counts as new when it is set again,
+ * even if the disk has not heard of the clear: its write comes after that of the clear.
  *
  * A large mirror has 500 pages, and a cold write concerns one: only those that are unsettled are
  * looked at.
@@ -84,15 +84,10 @@ static struct cmk_page *page_of(const struct cmk_log *log, u64 region)
 	return &log->page[div_u64(region, CMK_PAGE_REGIONS)];
 }
 
-/* Whether it has marks that are not on disk yet. The flush that ends their pass writes those. */
+/* Whether it has marks that are not on disk yet. Only cmk_pages_write() writes those. */
 static bool has_new_marks(const struct cmk_page *page)
 {
 	return page->set_gen > page->durable_gen;
-}
-
-bool cmk_is_durable(const struct cmk_log *log, u64 region)
-{
-	return test_bit(region, log->durable);
 }
 
 /* After each change of a page. */
@@ -114,12 +109,8 @@ static void page_changed(struct cmk_log *log, u64 region)
 void cmk_mark(struct cmk_log *log, u64 region)
 {
 	log->stats.marks++;
-	__set_bit(region, log->dirty);
 	set_bit(region, log->recent);	/* hot writes set it without the lock */
-	if (__test_and_set_bit(region, log->marks)) {
-		log->stats.marks_hot++;
-		return;
-	}
+	__set_bit(region, log->marks);
 	if (!log->mark_count++)
 		cmk_clerk_wake(log);	/* it has to look when the mark may go */
 	log->set_gen++;
@@ -200,8 +191,7 @@ static void page_waiters_wake(struct cmk_log *log, struct cmk_page *page)
 	/* Otherwise it only delays the waiting write. */
 	if (page->is_wanted || log->states.joining || log->states.barrier)
 		cmk_clerk_wake(log);
-	if (log->frontend->page_written)
-		log->frontend->page_written(log);
+	cmk_target_page_written(log);
 	wake_up(&log->wait);
 }
 
@@ -275,11 +265,11 @@ static void page_write_end(struct bio *bio)
 }
 
 /* It is wanted, and its last failure is long enough ago. */
-static bool is_due(const struct cmk_log *log, const struct cmk_page *page, bool is_flush)
+static bool is_due(const struct cmk_log *log, const struct cmk_page *page, bool takes_new)
 {
 	return page->is_wanted && !page->is_inflight && !log->log_failed && cmk_is_live(log) &&
 	       !(page->late_legs & cmk_written(log)) &&
-	       (is_flush || !has_new_marks(page)) && !cmk_log_is_stalled(log) &&
+	       (takes_new || !has_new_marks(page)) && !cmk_log_is_stalled(log) &&
 	       (!page->tries || time_after_eq(jiffies, page->retry_at));
 }
 
@@ -306,14 +296,14 @@ static void page_submit(struct cmk_log *log, struct cmk_page *page)
 }
 
 /* Starts the write of the first page from @nr on that is due. NULL: there is none. */
-static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool is_flush,
+static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool takes_new,
 				  bool *has_marks)
 {
 	struct cmk_page *page = NULL;
 
 	spin_lock_irq(&log->lock);
 	for_each_set_bit_from(nr, log->unsettled, log->page_count) {
-		if (!is_due(log, &log->page[nr], is_flush))
+		if (!is_due(log, &log->page[nr], takes_new))
 			continue;
 		page = &log->page[nr];
 		page->is_wanted = false;
@@ -334,14 +324,14 @@ static struct cmk_page *page_take(struct cmk_log *log, unsigned long nr, bool is
 }
 
 /* Returns whether one of them had new marks. */
-static bool pages_write(struct cmk_log *log, bool is_flush)
+static bool pages_write(struct cmk_log *log, bool takes_new)
 {
 	struct cmk_page *page;
 	bool is_batch = false;
 
-	page = page_take(log, 0, is_flush, &is_batch);
+	page = page_take(log, 0, takes_new, &is_batch);
 	while (page)
-		page = page_take(log, page->nr + 1, is_flush, &is_batch);
+		page = page_take(log, page->nr + 1, takes_new, &is_batch);
 	return is_batch;
 }
 
@@ -376,7 +366,6 @@ void cmk_pages_forget(struct cmk_log *log)
 		log->page[i].tries = 0;
 		page_note(&log->page[i]);
 	}
-	log->flushed_gen = log->set_gen;
 }
 
 void cmk_pages_rewrite(struct cmk_log *log)
@@ -425,77 +414,6 @@ bool cmk_pages_retry(const struct cmk_log *log, unsigned long *when)
 		is_any = true;
 	}
 	return is_any;
-}
-
-/* What bits that are set and not durable wait for; those of several pages for the last of these. */
-enum wait_for {
-	WAIT_OVER,		/* there are none, or there is no hope for them */
-	WAIT_RETRY,		/* of a write that failed */
-	WAIT_SUBMIT,		/* of one that nobody has submitted yet: we do */
-	WAIT_NOTHING,		/* nobody is ever going to write them */
-	WAIT_END,		/* of one that is under way */
-};
-
-static enum wait_for page_waits(const struct cmk_log *log, const struct cmk_page *page)
-{
-	if (!has_new_marks(page))
-		return WAIT_OVER;
-	if (page->is_inflight)
-		return WAIT_END;
-	if (!page->is_wanted || !cmk_is_live(log))
-		return WAIT_NOTHING;
-	return page->tries ? WAIT_RETRY : WAIT_SUBMIT;
-}
-
-static enum wait_for pages_wait(struct cmk_log *log)
-{
-	enum wait_for all = WAIT_OVER;
-	unsigned long nr;
-
-	spin_lock_irq(&log->lock);
-	if (!log->log_failed)
-		for_each_set_bit(nr, log->unsettled, log->page_count)
-			all = max(all, page_waits(log, &log->page[nr]));
-	spin_unlock_irq(&log->lock);
-	return all;
-}
-
-/* Returns whether somebody was going to write them. */
-static bool all_durable_wait(struct cmk_log *log)
-{
-	enum wait_for what;
-
-	while ((what = pages_wait(log)) != WAIT_OVER) {
-		if (WARN_ON_ONCE(what == WAIT_NOTHING))
-			return false;
-		if (what == WAIT_RETRY)
-			schedule_timeout_uninterruptible(msecs_to_jiffies(CMK_RETRY_MS) / 4 + 1);
-		pages_write(log, true);
-		wait_event(log->wait, pages_wait(log) != WAIT_END);
-	}
-	return true;
-}
-
-int cmk_flush(struct cmk_log *log)
-{
-	bool is_durable;
-	u64 set_gen;
-
-	spin_lock_irq(&log->lock);
-	set_gen = log->set_gen;
-	if (set_gen == log->flushed_gen || !log->page) {
-		spin_unlock_irq(&log->lock);
-		return 0;
-	}
-	log->stats.mark_batches++;
-	spin_unlock_irq(&log->lock);
-	is_durable = all_durable_wait(log);
-	spin_lock_irq(&log->lock);
-	is_durable &= !log->log_failed;
-	if (is_durable)
-		log->flushed_gen = set_gen;
-	spin_unlock_irq(&log->lock);
-	return is_durable ? 0 : -EIO;
 }
 
 bool cmk_pages_are_idle(struct cmk_log *log)

@@ -166,7 +166,7 @@ static int put_state(struct sk_buff *skb, struct cmk_log *log)
 	if (nla_put_u64_64bit(skb, CMIRROR_A_LUID, log->luid, CMIRROR_A_PAD) ||
 	    nla_put_u8(skb, CMIRROR_A_STATE, log->state) ||
 	    nla_put_u32(skb, CMIRROR_A_ASK, log->ask) ||
-	    nla_put_u8(skb, CMIRROR_A_MODE, log->want_mode) ||
+	    nla_put_u8(skb, CMIRROR_A_MODE, log->mode) ||
 	    nla_put_u64_64bit(skb, CMIRROR_A_COUNT, log->mark_count, CMIRROR_A_PAD) ||
 	    nla_put(skb, CMIRROR_A_STATS, sizeof(log->stats), &log->stats))
 		return -EMSGSIZE;

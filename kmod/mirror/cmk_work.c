@@ -2,10 +2,10 @@
 /*
  * cmk_work.c - claims: ranges of regions that one node copies while the others keep away.
  *
- * Those of others are freezes here. t0: the daemon freezes. t1: a boundary; every write from now on
- * waits. t2: what was under way before t1 has ended (nothing in the range is dirty), or wait_ms are
- * over: the result is told, and regions still dirty are out of the claim and no longer frozen. So a
- * region that two nodes never stop writing is quiet at t2 all the same, and can be copied.
+ * Those of others are freezes here. t0: the daemon freezes; every write from now on waits. t1: what
+ * was under way before has ended (nothing in the range is dirty), or the deadline has passed: the
+ * result is told, and regions still dirty are out of the claim and no longer frozen. So a region
+ * that two nodes never stop writing is quiet at t1 all the same, and can be copied.
  */
 #include "mirror/cmk.h"
 
@@ -70,9 +70,8 @@ int cmk_freeze(struct cmk_log *log, const struct cmk_freeze *what)
 	if (!freeze)
 		return -ENOSPC;
 	*freeze = *what;
-	log->freezes_open++;
 	cmk_frozen_change(log, what->lo, what->hi, true);
-	cmk_changed(log);
+	cmk_clerk_wake(log);
 	return 0;
 }
 
@@ -113,13 +112,11 @@ void cmk_thaw(struct cmk_log *log, u64 id, const u64 *region)
 	} else {
 		for (r = freeze->lo; r < freeze->hi; r++)
 			region_thaw(log, freeze, r);
-		log->freezes_open -= !freeze->is_told;
 		memset(freeze, 0, sizeof(*freeze));
 		if (!any_told(log))
 			cmk_ask_over(log, CMIRROR_ASK_FROZEN);
 	}
 	cmk_ask_rest(log, CMIRROR_ASK_VOID, log->voids);
-	cmk_changed(log);
 }
 
 static bool is_quiet(const struct cmk_log *log, const struct cmk_freeze *freeze)
@@ -137,9 +134,7 @@ static void freeze_tell(struct cmk_log *log, struct cmk_freeze *freeze)
 		region_thaw(log, freeze, r);
 	}
 	cmk_ask_rest(log, CMIRROR_ASK_VOID, log->voids);
-	cmk_changed(log);
 	freeze->is_told = true;
-	log->freezes_open--;
 	cmk_ask(log, CMIRROR_ASK_FROZEN);
 }
 
@@ -152,7 +147,7 @@ bool cmk_freezes_look(struct cmk_log *log, unsigned long *next)
 	for (i = 0; i < CMIRROR_FREEZES; i++) {
 		struct cmk_freeze *freeze = &log->freeze[i];
 
-		if (!freeze->id || !freeze->is_effective || freeze->is_told)
+		if (!freeze->id || freeze->is_told)
 			continue;
 		cmk_dirty_refresh(log, freeze->lo, freeze->hi);
 		if (is_quiet(log, freeze) || time_after_eq(jiffies, freeze->deadline)) {
@@ -181,7 +176,7 @@ int cmk_claim(struct cmk_log *log, const struct cmk_claim *what)
 	claim->next = claim->lo;
 	claim->cut = claim->hi;
 	cmk_claims_look(log);	/* maybe there is nothing to do */
-	log->frontend->wake(log);
+	cmk_target_wake(log);
 	return 0;
 }
 
@@ -229,10 +224,7 @@ int cmk_claim_end(struct cmk_log *log, u64 id)
 	return 0;
 }
 
-/*
- * The first region left in a claim; claim->cut when there is none. A claim may come in a pass, and
- * with it what is out of sync there: it is begun between two, so what is wanted counts.
- */
+/* The first region left in a claim; claim->cut when there is none. */
 static u64 next_of(const struct cmk_log *log, const struct cmk_claim *claim)
 {
 	u64 r;
@@ -240,7 +232,7 @@ static u64 next_of(const struct cmk_log *log, const struct cmk_claim *claim)
 	if (log->state != CMIRROR_RUNNING)
 		return claim->cut;
 	for (r = claim->next; r < claim->cut; r++)
-		if (!cmk_bit_get(claim->out, r - claim->lo) && test_bit(r, log->want_oos))
+		if (!cmk_bit_get(claim->out, r - claim->lo) && test_bit(r, log->oos))
 			return r;
 	return claim->cut;
 }
@@ -296,15 +288,12 @@ u32 cmk_work_skipped_legs(struct cmk_log *log, u64 region)
 	return claim_find(log, assignment_of(log, region)->claim_id)->skipped_legs;
 }
 
-bool cmk_work_done(struct cmk_log *log, u64 region, bool ok)
+void cmk_work_done(struct cmk_log *log, u64 region, bool ok)
 {
-	struct cmk_assignment *at;
-	struct cmk_claim *claim;
+	struct cmk_assignment *at = assignment_of(log, region);
+	struct cmk_claim *claim = claim_find(log, at->claim_id);	/* it cannot end before */
 
-	if (!__test_and_clear_bit(region, log->copying))
-		return false;
-	at = assignment_of(log, region);
-	claim = claim_find(log, at->claim_id);	/* it cannot end while it is assigned */
+	__clear_bit(region, log->copying);
 	if (ok) {
 		cmk_bit_put(claim->copied, region - claim->lo);
 		log->stats.copied++;
@@ -313,7 +302,6 @@ bool cmk_work_done(struct cmk_log *log, u64 region, bool ok)
 	if (at->io_gen != log->states.io_gen)
 		cmk_clerk_wake(log);
 	cmk_claims_look(log);
-	return true;
 }
 
 void cmk_work_stop(struct cmk_log *log, u64 region)

@@ -121,8 +121,6 @@ void cmk_dirty_refresh(struct cmk_log *log, u64 lo, u64 hi)
 	const struct cmk_write *write;
 	int cpu;
 
-	if (!log->inflight)
-		return;
 	bitmap_clear(log->dirty, lo, hi - lo);
 	for_each_possible_cpu(cpu) {
 		struct cmk_inflight *inflight = per_cpu_ptr(log->inflight, cpu);
@@ -169,8 +167,6 @@ void cmk_stats_refresh(struct cmk_log *log)
 	u64 count = 0;
 	int cpu;
 
-	if (!log->inflight)
-		return;
 	for_each_possible_cpu(cpu) {
 		struct cmk_inflight *inflight = per_cpu_ptr(log->inflight, cpu);
 

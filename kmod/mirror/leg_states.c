@@ -84,7 +84,7 @@ void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 re
 		cmk_claims_stop(log);
 	if (!states->failed && !states->joined)
 		cmk_ask_over(log, CMIRROR_ASK_LEGS);
-	log->frontend->legs_changed(log);
+	cmk_target_legs_changed(log);
 	cmk_clerk_wake(log);
 }
 
@@ -102,7 +102,7 @@ void cmk_states_fail(struct cmk_log *log, u32 legs)
 	WRITE_ONCE(states->failed, states->failed | legs);
 	log->batch_flushed = false;
 	cmk_ask(log, CMIRROR_ASK_LEGS);
-	log->frontend->legs_changed(log);
+	cmk_target_legs_changed(log);
 }
 
 void cmk_states_fail_with(struct cmk_log *log, u32 leg_nr, blk_status_t status)

@@ -10,8 +10,7 @@
  * lvs shows the state of a mirror LV only if the kernel calls its target "mirror". Tables are
  * loaded as "cmirror", and the constructor then points ti->type at this unregistered copy, which
  * differs only in its name. Device-mapper reads the name and every method through ti->type, and
- * releases the type with module_put(type->module). dm-mirror runs a printed table of log format 1
- * with the same log, and the log refuses one of format 2.
+ * releases the type with module_put(type->module). A printed table loads again only as "cmirror".
  */
 static struct target_type reported_type __ro_after_init;
 
@@ -49,53 +48,27 @@ void cmk_queue_put_back(struct target *target, struct target_queue *queue, struc
 
 /* ---- called by the log ---- */
 
-static int frontend_init(struct cmk_log *log)
+void cmk_target_wake(struct cmk_log *log)
 {
-	struct target *target = log->ti->private;
-
-	target->log = log;
-	target->region_shift = ilog2(log->region_sect);
-	log->copies_max = cmk_resync_copies_max(log->region_sect);
-	return cmk_table_check_log(target) ?: cmk_inflight_create(log);
-}
-
-static void frontend_exit(struct cmk_log *log)
-{
-	struct target *target = log->ti->private;
-
-	cancel_work_sync(&target->copy_work);
-	cancel_delayed_work_sync(&target->held.work);
-	cancel_delayed_work_sync(&target->marking.work);
-	cancel_delayed_work_sync(&target->starved.work);
-	cancel_delayed_work_sync(&target->rewriting.work);
-	cancel_delayed_work_sync(&target->unsettled.work);
-	cancel_delayed_work_sync(&target->stalled.work);
-	cancel_delayed_work_sync(&target->held.work);
-	drain_workqueue(target->wq);
-	cmk_inflight_destroy(log);
-}
-
-static void frontend_wake(struct cmk_log *log)
-{
-	struct target *target = log->ti->private;
+	struct target *target = cmk_target_of(log);
 
 	log->stats.wakes++;
 	target_queue_run(target, &target->held);
 	queue_work(target->wq, &target->copy_work);
 }
 
-static void frontend_page_written(struct cmk_log *log)
+void cmk_target_page_written(struct cmk_log *log)
 {
-	struct target *target = log->ti->private;
+	struct target *target = cmk_target_of(log);
 
 	target_queue_run(target, &target->marking);
 	if (log->log_failed)	/* a flushing suspend no longer waits for the cluster */
 		target_queue_run(target, &target->stalled);
 }
 
-static void frontend_legs_changed(struct cmk_log *log)
+void cmk_target_legs_changed(struct cmk_log *log)
 {
-	struct target *target = log->ti->private;
+	struct target *target = cmk_target_of(log);
 
 	cmk_legs_note_states(target);
 	cmk_bounces_note_states(target);
@@ -103,19 +76,6 @@ static void frontend_legs_changed(struct cmk_log *log)
 	target_queue_run(target, &target->held);
 	target_queue_run(target, &target->marking);
 	queue_work(target->wq, &target->copy_work);
-}
-
-static const struct cmk_frontend frontend = {
-	.init = frontend_init,
-	.exit = frontend_exit,
-	.wake = frontend_wake,
-	.page_written = frontend_page_written,
-	.legs_changed = frontend_legs_changed,
-};
-
-struct target *cmk_target_of(const struct cmk_log *log)
-{
-	return log->frontend == &frontend ? log->ti->private : NULL;
 }
 
 /* ---- construction ---- */
@@ -147,8 +107,37 @@ static int workers_create(struct target *target)
 	return cmk_resync_init(target);
 }
 
+static int log_create(struct target *target, const struct log_args *args)
+{
+	struct cmk_log *log = cmk_create(target->ti, args->argc, args->argv, args->is_core);
+
+	if (IS_ERR(log))
+		return PTR_ERR(log);
+	target->log = log;
+	target->region_shift = ilog2(log->region_sect);
+	log->copies_max = cmk_resync_copies_max(log->region_sect);
+	return cmk_table_check_log(target);
+}
+
+/* The target's works use the log, so they end first. */
+static void log_destroy(struct target *target)
+{
+	cancel_work_sync(&target->copy_work);
+	cancel_delayed_work_sync(&target->held.work);
+	cancel_delayed_work_sync(&target->marking.work);
+	cancel_delayed_work_sync(&target->starved.work);
+	cancel_delayed_work_sync(&target->rewriting.work);
+	cancel_delayed_work_sync(&target->unsettled.work);
+	cancel_delayed_work_sync(&target->stalled.work);
+	cancel_delayed_work_sync(&target->held.work);
+	drain_workqueue(target->wq);
+	cmk_destroy(target->log);
+}
+
 static void target_free(struct target *target)
 {
+	if (target->log)
+		log_destroy(target);
 	cmk_copier_exit(&target->copier);
 	if (target->wq)
 		destroy_workqueue(target->wq);
@@ -180,9 +169,11 @@ static int target_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 	r = cmk_table_parse(target, argc, argv, &log);
 	if (!r)
 		r = workers_create(target);
+	if (!r)
+		r = log_create(target, &log);
 	/* Last, so that cmirrord never hears of a table that is invalid. */
 	if (!r)
-		r = PTR_ERR_OR_ZERO(cmk_create(&frontend, ti, log.argc, log.argv, log.is_core));
+		r = cmk_announce(target->log);
 	if (r) {
 		target_free(target);
 		return r;
@@ -205,7 +196,7 @@ static void target_dtr(struct dm_target *ti)
 	struct target *target = ti->private;
 
 	cmk_registry_remove(target);
-	cmk_destroy(target->log);
+	cmk_withdraw(target->log);
 	target_free(target);
 }
 

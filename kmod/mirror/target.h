@@ -269,8 +269,6 @@ struct log_args {
 };
 
 /* ---- target.c ---- */
-/* NULL when dm-mirror uses the log. */
-struct target *cmk_target_of(const struct cmk_log *log);
 /* Both take log->lock; the first in any context. */
 void cmk_queue_add(struct target_io *io, struct target_queue *queue);
 struct bio_list cmk_queue_take(struct target *target, struct target_queue *queue);
@@ -447,6 +445,11 @@ int cmk_target_message(struct dm_target *ti, unsigned int argc, char **argv, cha
 		       unsigned int maxlen);
 int cmk_proc_register(void);
 void cmk_proc_unregister(void);
+
+static inline struct target *cmk_target_of(const struct cmk_log *log)
+{
+	return log->ti->private;
+}
 
 static inline struct target_io *target_io_of(const struct target *target, struct bio *bio)
 {

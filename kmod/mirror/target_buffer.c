@@ -220,7 +220,7 @@ void cmk_buffers_inherit(struct target *target)
 
 	mutex_lock(&cmk_mutex);
 	list_for_each_entry(log, &cmk_logs, list) {
-		if (!cmk_target_of(log) || dm_table_get_md(log->ti->table) != md)
+		if (dm_table_get_md(log->ti->table) != md)
 			continue;
 		/* The oldest table is the live one. */
 		target->copies_buffers = READ_ONCE(cmk_target_of(log)->copies_buffers);

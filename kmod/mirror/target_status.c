@@ -57,14 +57,30 @@ static void info_emit(struct target *target, char *result, unsigned int maxlen)
 	DMEMIT("%llu/%llu 1 ", synced, log->region_count);
 	for (i = 0; i < target->leg_count; i++)
 		DMEMIT("%c", leg_health(target, i));
-	DMEMIT(" ");
-	cmk_log_status(log, STATUSTYPE_INFO, result + sz, maxlen - sz);
+	/* lvs knows only these words of dm-log-userspace. */
+	if (log->page)
+		DMEMIT(" 3 clustered-disk %s %c", log->dev_name,
+		       READ_ONCE(log->log_failed) ? 'D' : 'A');
+	else
+		DMEMIT(" 1 clustered-core");
+}
+
+static unsigned int word_count(const char *text)
+{
+	unsigned int n = 1;
+
+	for (; *text; text++)
+		n += *text == ' ';
+	return n;
 }
 
 static void table_emit(struct target *target, char *result, unsigned int maxlen)
 {
-	unsigned int sz = cmk_log_status(target->log, STATUSTYPE_TABLE, result, maxlen), i;
+	const struct cmk_log *log = target->log;
+	unsigned int sz = 0, i;
 
+	DMEMIT("%s %u %s %s ", log->page ? CMK_DISK_LOG : CMK_CORE_LOG, 1 + word_count(log->args),
+	       log->uuid, log->args);
 	DMEMIT("%u", target->leg_count);
 	for (i = 0; i < target->leg_count; i++)
 		DMEMIT(" %s %llu", target->leg[i].dev->name, target->leg[i].offset);
@@ -215,7 +231,7 @@ static int proc_show(struct seq_file *out, void *unused)
 	list_for_each_entry(log, &cmk_logs, list) {
 		struct target *target = cmk_target_of(log);
 
-		if (!target || READ_ONCE(log->state) == CMIRROR_NEW)	/* an inactive table */
+		if (READ_ONCE(log->state) == CMIRROR_NEW)	/* an inactive table */
 			continue;
 		for (i = 0; i < target->leg_count; i++)
 			leg_show(out, target, i);

@@ -7,13 +7,8 @@
  * copy of the out-of-sync bitmap. The daemon owns what the cluster agrees on, and tells it here.
  * In the steady state no write waits for the daemon, and an idle mirror says nothing.
  *
- * Words: an instance is one loaded mirror table with a log of type "cmirror-disk" or
- * "cmirror-core"; its luid is a number that no other instance since the module was loaded has had.
- * A pass is one run of dm-mirror's thread over its writes, from the first is_remote_recovering to
- * the flush of the log. What the daemon says about regions takes effect between two passes (hazard:
- * a write that is judged by two truths), mostly at once, else when the pass that runs has ended.
- *
- * The target "cmirror" uses the same logs without dm-mirror. It has no passes.
+ * An instance is one loaded table of the target "cmirror"; its luid is a number that no other
+ * instance since the module was loaded has had.
  *
  * Everything is a level, not an edge. The daemon says what is to hold, and may say it again; the
  * kernel says by CMIRROR_CMD_NEWS *that* an instance has something to tell (CMIRROR_A_ASK), and
@@ -25,7 +20,7 @@
  * -ERANGE. Errors come as the netlink error with an extended ack text. Common to all that name an
  * instance: -ENODEV no instance has that luid; -ENOTCONN this socket is not bound; -EINVAL an
  * attribute is missing or out of its range; -EOPNOTSUPP unknown command; -EPERM.
- * None of them waits for I/O or for a pass.
+ * None of them waits for I/O.
  */
 #ifndef UAPI_LINUX_CMIRROR_H
 #define UAPI_LINUX_CMIRROR_H
@@ -56,8 +51,8 @@
  *	VERSION_MIN, VERSION_MAX. Answer: VERSION.
  *	-EPROTONOSUPPORT no common version (the text names the module's); -EBUSY another socket is
  *	bound.
- *	When the socket closes, every instance goes to mode CMIRROR_MODE_IN_SYNC at the next
- *	boundary of its passes, if it was CMIRROR_MODE_ALL.
+ *	When the socket closes, every instance goes to mode CMIRROR_MODE_IN_SYNC, if it was
+ *	CMIRROR_MODE_ALL.
  * @CMIRROR_CMD_INSTANCES: dump: per instance LUID, UUID, DEV, TYPE, REGION_SECT, REGIONS, ARGS,
  *	STATE, ASK.
  * @CMIRROR_CMD_GET: LUID. Answer: STATE, ASK, MODE, counters, and for each bit of ASK what it says
@@ -68,7 +63,7 @@
  *	-EALREADY when it is not asked.
  * @CMIRROR_CMD_START: LUID, ERROR. Answers ASK_RESUME. With ERROR 0, of a disk log, SLOT,
  *	SLOT_SECT, EPOCH, UUID_HASH say where and how to write the slot's pages; STICKY_MS. With an
- *	error the instance is refused: its marks fail with -EIO. -EALREADY when it is not asked.
+ *	error the instance is refused: its writes wait. -EALREADY when it is not asked.
  * @CMIRROR_CMD_STOP_DONE: LUID. Answers ASK_STOP: the suspend ends. -EALREADY.
  * @CMIRROR_CMD_OOS: LUID, OP, FIRST (a multiple of 64), BITS (a multiple of 8 bytes, except at the
  *	end of the map): regions out of sync. OP_SET and OP_CLEAR change those whose bits are set,
@@ -83,7 +78,7 @@
  * @CMIRROR_CMD_MARKS: LUID, FIRST, BITS: bits that this node's slot has on disk, before START.
  *	-EBUSY once it runs.
  * @CMIRROR_CMD_FREEZE: LUID, CLAIM, LO, HI, WAIT_MS, PATIENCE_MS: another node wants to copy these.
- *	Writes wait from the next boundary on. When none is under way there any more, or after
+ *	Writes wait from now on. When none is under way there any more, or after
  *	WAIT_MS, ASK_FROZEN. Regions that are still written then are out of the claim, and their
  *	writes go on. A write that waits when the freeze is PATIENCE_MS old is told of by ASK_VOID.
  *	The same CLAIM again: its result is told again. -ENOSPC more than CMIRROR_FREEZES.
@@ -230,7 +225,7 @@ enum cmirror_state {
 	CMIRROR_REFUSED,	/* START said so, or nobody said it in time */
 };
 
-/* Which writes go on. The others wait in dm-mirror, which asks again when woken, or in 200 ms. */
+/* Which writes go on. The others wait in the target. */
 enum cmirror_mode {
 	CMIRROR_MODE_NONE,	/* those to regions that are in sync and durably marked */
 	CMIRROR_MODE_IN_SYNC,	/* those to regions that are in sync; what nobody is there for */
@@ -273,7 +268,7 @@ struct cmirror_stats {
 	__u64 copied;		/* regions copied by this node */
 	__u64 news;		/* messages sent to the daemon */
 	__u64 told;		/* commands of the daemon */
-	__u64 wakes;		/* small reads that wake dm-mirror's thread */
+	__u64 wakes;		/* times the log had held writes and copies looked at again */
 	__u64 writes;		/* told to go on; those held are asked about again */
 	__u64 write_ms;		/* 1 + the time that the device's writes took; 0 = unknown */
 };

@@ -6,11 +6,10 @@
 #include <libdevmapper.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "lib/activate/data_device.h"
 
-#define PROC_FILE "/proc/cmirror"	/* a module without the target has none */
+#define PROC_FILE "/proc/cmirror"
 
 const char *target_type_for(const char *params)
 {
@@ -18,7 +17,7 @@ const char *target_type_for(const char *params)
 
 	if (mir_line_parse(params, &live) || live.client != MIR_CLIENT_MODULE)
 		return "mirror";
-	return access(PROC_FILE, F_OK) ? "mirror" : "cmirror";
+	return "cmirror";
 }
 
 static void word_parse(const char *key, const char *value, struct target_status *status)

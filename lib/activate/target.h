@@ -42,7 +42,7 @@ struct target_status {
 	struct target_leg leg[MIR_LEGS_MAX];
 };
 
-/* The type with which to load the mirror line @params: the target wherever it can run it. */
+/* The type with which to load the mirror line @params. The kernel prints both as "mirror". */
 const char *target_type_for(const char *params);
 
 void target_status_read(struct mir_dev mirror, struct target_status *status);

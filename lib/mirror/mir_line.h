@@ -31,7 +31,7 @@ struct mir_devs {		/* where the parts of a mirror are on this node */
  *	userspace N UUID integrated_flush clustered-disk MAJ:MIN REGION gen=G legs=HASH
  *		NLEGS MAJ:MIN 0 ... 1 handle_errors
  *
- * or, with MIR_CLIENT_MODULE (kmod/mirror/cmk_log.c):
+ * or, with MIR_CLIENT_MODULE (kmod/mirror/target_table.c):
  *
  *	cmirror-disk N UUID MAJ:MIN REGION gen=G legs=HASH NLEGS MAJ:MIN 0 ... 1 handle_errors
  *

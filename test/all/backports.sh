@@ -10,7 +10,7 @@ export CM_ENGINE=qemu CM_RIG_OPTIONS='--kernel backports' CM_STRESS_S=${CM_STRES
 # counting the results of an earlier one.
 if headers=$("$top/scripts/kernel-tree" backports); then
 	kernel="Linux ${headers##*/linux-headers-}"
-	all_shell "$kernel" 401 402 403 409 411 412 413 414 416
+	all_shell "$kernel" 401 402 409 411 412 414 416
 	all_shell "$kernel" 013 860
 else
 	all_result 'not ok' 'the newest kernel is available'

@@ -5,6 +5,6 @@
 . "$(dirname "$(realpath "$0")")/lib.sh"
 export CM_ENGINE=qemu CM_STRESS_S=${CM_STRESS_S:-120}
 for kernel in kasan kcsan; do
-	CM_RIG_OPTIONS="--kernel $kernel" all_shell $kernel 402 403 413 416
+	CM_RIG_OPTIONS="--kernel $kernel" all_shell $kernel 402 411 416
 done
 all_finish

@@ -232,11 +232,6 @@ int kt_dmsetup(struct kt *kt, const char *a, const char *b, const char *c)
 	return kt_wait(kt, kt_run(argv), kt_limit_ms(20000));
 }
 
-const char *kt_type(void)
-{
-	return getenv("KT_TYPE") ? getenv("KT_TYPE") : "mirror";
-}
-
 void kt_parameter(struct kt *kt, const char *name, unsigned int value)
 {
 	if (kt_sh(kt, "echo %u > /sys/module/dm_log_cmirror/parameters/%s", value, name))
@@ -252,8 +247,8 @@ static int table_load(struct kt *kt, const char *how, bool is_core)
 		snprintf(log, sizeof(log), "cmirror-core 2 %s %u", KT_UUID, KT_REGION_SECT);
 	else
 		kt_disk_log(log, sizeof(log));
-	snprintf(table, sizeof(table), "0 %u %s %s 2 %s 0 %s 0 1 handle_errors",
-		 KT_REGIONS * KT_REGION_SECT, kt_type(), log, kt_dev("LEG0"), kt_dev("LEG1"));
+	snprintf(table, sizeof(table), "0 %u cmirror %s 2 %s 0 %s 0 1 handle_errors",
+		 KT_REGIONS * KT_REGION_SECT, log, kt_dev("LEG0"), kt_dev("LEG1"));
 	argv[4] = table;
 	kt->is_gone = false;
 	return kt_wait(kt, kt_run(argv), kt_limit_ms(20000));

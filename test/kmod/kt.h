@@ -27,7 +27,7 @@
 #define KT_EPOCH	77u
 #define KT_UUID		"LVM-kt"
 /* Shell text that prints the running table with the type that loads it again. */
-#define KT_TABLE	"dmsetup table kt | sed \"s/ mirror / ${KT_TYPE:-mirror} /\""
+#define KT_TABLE	"dmsetup table kt | sed \"s/ mirror / cmirror /\""
 
 struct kt {
 	struct kmc *kmc;
@@ -90,8 +90,6 @@ void kt_oos(struct kt *kt, uint8_t op, uint32_t region);
 /* A fresh look. */
 const struct kmod_look *kt_look(struct kt *kt);
 
-/* The type that tables are loaded with: $KT_TYPE, which is "mirror" (the default) or "cmirror". */
-const char *kt_type(void);
 /* Sets a parameter of the module; dies when it cannot. */
 void kt_parameter(struct kt *kt, const char *name, unsigned int value);
 
@@ -103,7 +101,7 @@ int kt_dmsetup(struct kt *kt, const char *a, const char *b, const char *c);
 int kt_reload(struct kt *kt, bool is_core);
 /* A command line for sh, while we are the daemon. Its exit status, or -1: it ran too long. */
 int kt_sh(struct kt *kt, const char *fmt, ...) CM_PRINTF(2, 3);
-/* Regions in sync, as dm-mirror's status says; -1 when it says nothing. */
+/* Regions in sync, as the status line says; -1 when it says nothing. */
 int kt_sync_count(void);
 
 /*
@@ -149,8 +147,8 @@ int kt_disk_mark(uint32_t region);
 int kt_copy_mark(const char *name, uint32_t region);	/* the same on "LOG" or "LOG1" */
 
 /*
- * With KT_FORMAT=2, disk logs have format 2. If "LOG1" is covered, each leg has a log copy;
- * otherwise the log is a third leg.
+ * Disk logs have format 2. If "LOG1" is covered, each leg has a log copy; otherwise the log is a
+ * third leg. With KT_FORMAT=1 the table has no leg states, like one with a core log.
  */
 #define KT_NUMBER_BYTES 24
 bool kt_is_format2(void);

@@ -10,9 +10,7 @@
 
 bool kt_is_format2(void)
 {
-	const char *format = getenv("KT_FORMAT");
-
-	return format && !strcmp(format, "2");
+	return strcmp(getenv("KT_FORMAT") ?: "2", "1") != 0;
 }
 
 uint32_t kt_all_legs(void)

@@ -180,10 +180,6 @@ static void io_run(struct kt *kt)
 	}
 }
 
-/*
- * No suspend is killed: dm-mirror does not undo its presuspend, and would stop its recovery twice,
- * the second time for ever.
- */
 static void table_any(struct kt *kt)
 {
 	static const char *const how[] = {

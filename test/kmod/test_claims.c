@@ -130,7 +130,7 @@ static void test_void(struct kt *kt)
 	IS_U64(kt->look.voids[0], 30, "for that one");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, &region), 0, "thaw it");
 	IS_INT(kt_wait(kt, pid, kt_limit_ms(5000)), 0, "the write goes on");
-	OK(kt_look(kt)->stats.wakes > 0, "because kmirrord was woken");
+	OK(kt_look(kt)->stats.wakes > 0, "because the target was woken");
 	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, NULL), 0, "thaw all");
 	OK(!(kt_look(kt)->ask & (CMIRROR_ASK_FROZEN | CMIRROR_ASK_VOID)), "nothing to tell");
 }

@@ -43,7 +43,7 @@ static void test_refused(struct kt *kt)
 	OK(kt->asked & CMIRROR_ASK_CTR, "the daemon was asked");
 }
 
-/* dm-mirror runs whatever its log says: no write may come through. */
+/* A resume cannot fail, so the table is live. No write may come through. */
 static void test_not_started(struct kt *kt)
 {
 	pid_t pid;

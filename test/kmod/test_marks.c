@@ -5,6 +5,16 @@
 #include <errno.h>
 #include <stdlib.h>
 
+/* Returns the region's mark on the disk when it has gone, or after too long. */
+static int mark_await_clear(struct kt *kt, uint32_t region)
+{
+	int64_t end_ms = kt_now_ms() + kt_bound_ms(4500);
+
+	while (kt_disk_mark(region) && kt_now_ms() < end_ms)
+		(void)kt_pump(kt, 0, 100);
+	return kt_disk_mark(region);
+}
+
 static void test_hot_and_cold(struct kt *kt)
 {
 	struct cmirror_stats before, after;
@@ -30,8 +40,8 @@ static void test_hot_and_cold(struct kt *kt)
 static void test_lazy_clear(struct kt *kt)
 {
 	IS_INT(kt_disk_mark(7), 1, "marked");
-	(void)kt_pump(kt, 0, 3500);
-	IS_INT(kt_disk_mark(7), 0, "an idle mark goes from the disk");
+	IS_INT(mark_await_clear(kt, 7), 0, "an idle mark goes from the disk");
+	IS_INT(mark_await_clear(kt, 9), 0, "and so does the other");
 	OK(kt_look(kt)->stats.clear_batches > 0, "after a flush of the legs");
 	IS_U64(kt_look(kt)->mark_count, 0, "none is left");
 	OK(kt_write(kt, 7, 5), "a write after that");
@@ -45,11 +55,10 @@ static void test_kept(struct kt *kt)
 	OK(kt_write(kt, 10, 1), "a write there");
 	IS_INT(kt_byte(kt_dev("LEG1"), 10), 1, "goes to all legs");
 	IS_INT(kt_disk_mark(10), 1, "and is marked");
-	(void)kt_pump(kt, 0, 3500);
+	(void)kt_pump(kt, 0, 4500);
 	IS_INT(kt_disk_mark(10), 1, "the mark stays");
 	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "oos is durable");
-	(void)kt_pump(kt, 0, 3500);
-	IS_INT(kt_disk_mark(10), 0, "now it goes");
+	IS_INT(mark_await_clear(kt, 10), 0, "now it goes");
 }
 
 static void test_handover(struct kt *kt)

@@ -90,9 +90,12 @@ static void test_clears(struct kt *kt)
 {
 	pid_t pid[WRITERS];
 
+	kt_parameter(kt, "mark_ahead_mib", 0);	/* scattered writes would keep whole windows */
 	writers_start(pid, 6000);
 	writers_end(kt, pid, "clears");
-	IS_INT(kt_look(kt)->stats.cleared > 20, 1, "many marks went meanwhile");
+	kt_parameter(kt, "mark_ahead_mib", 64);
+	kt_look(kt);
+	OK(kt->look.stats.cleared > 20, "%llu marks went meanwhile", kt->look.stats.cleared);
 }
 
 /* Both instances of the uuid are there for a while; every write is done by one or the other. */
@@ -123,10 +126,7 @@ static void test_never_run(struct kt *kt)
 	kt_asked_reset(kt);
 	OK(kt_sh(kt, "sed 's/handle_errors/nonsense/' /run/kt-table | dmsetup load kt") > 0,
 	   "one with a bad feature is refused");
-	if (!strcmp(kt_type(), "mirror"))
-		OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_bound_ms(1000)), "its instance is gone too");
-	else
-		OK(!(kt->asked & CMIRROR_ASK_CTR), "before it has an instance");
+	OK(!(kt->asked & CMIRROR_ASK_CTR), "before it has an instance");
 	OK(kt_sh(kt, "sed 's/ 2 [0-9:]* 0 / 2 240:77 0 /' /run/kt-table | dmsetup load kt") > 0,
 	   "one without a leg too");
 	OK(kt_write(kt, 3, 3), "the first goes on");
@@ -134,7 +134,8 @@ static void test_never_run(struct kt *kt)
 
 int main(void)
 {
-	struct kt kt = { .sticky_ms = STICKY_MS };
+	/* A mark stays for one period before the flush of the legs, and for one after it. */
+	struct kt kt = { .sticky_ms = STICKY_MS / 2 };
 
 	kt_bind(&kt);
 	IS_INT(kt_create(&kt, false), 0, "create");

@@ -135,7 +135,7 @@ static int dm_do(unsigned long request, uint32_t flags, bool has_table)
 
 		cmd.io.target_count = 1;
 		cmd.spec.length = KT_REGIONS * KT_REGION_SECT;
-		snprintf(cmd.spec.target_type, sizeof(cmd.spec.target_type), "%s", kt_type());
+		snprintf(cmd.spec.target_type, sizeof(cmd.spec.target_type), "cmirror");
 		kt_disk_log(log, sizeof(log));
 		snprintf(cmd.params, sizeof(cmd.params), "%s 2 %s 0 %s 0 1 handle_errors", log,
 			 kt_dev("LEG0"), kt_dev("LEG1"));

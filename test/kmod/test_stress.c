@@ -345,7 +345,7 @@ static void ep_log_fails(struct kt *kt)
 		IS_INT(kt_legs_retry(kt), 0, "the log copy is tried again");
 }
 
-/* dm-mirror holds what has failed until there is another table. */
+/* Without leg states, the target holds what has failed until there is another table. */
 static void ep_leg_fails(struct kt *kt)
 {
 	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);

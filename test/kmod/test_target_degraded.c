@@ -159,7 +159,6 @@ static void test_bad_states(struct kt *kt)
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(bad); i++)
 		IS_INT(kt_legs_push(kt, bad[i]), -EINVAL, "inconsistent states %zu", i);
-	OK(kt_sh(kt, "dmsetup table kt | dmsetup load kt") > 0, "dm-mirror cannot load the table");
 	OK(shows(kt, "AA", "current"), "nothing has changed");
 }
 
@@ -704,8 +703,6 @@ int main(void)
 	static const char *const devices[] = { "LOG", "LOG1", "LEG0", "LEG1" };
 	struct kt kt = { .holds_legs = true };
 
-	setenv("KT_TYPE", "cmirror", 1);
-	setenv("KT_FORMAT", "2", 1);
 	kt_bind(&kt);
 	IS_INT(kt_sh(&kt, "mkdir -p /run/udev/rules.d && echo '" UDEV_RULE "' > " UDEV_FILE
 		     " && udevadm control --reload"), 0, "udev ignores the devices");

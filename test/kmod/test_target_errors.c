@@ -245,7 +245,6 @@ int main(void)
 {
 	struct kt kt = { .holds_legs = true };
 
-	setenv("KT_TYPE", "cmirror", 1);
 	kt_bind(&kt);
 	IS_INT(kt_sh(&kt, "insmod " KT_REJECT_MODULE), 0, "the test target");
 	kt_cover(&kt, "LEG0");

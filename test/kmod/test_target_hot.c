@@ -74,8 +74,6 @@ int main(void)
 	static const char *const legs[] = { "LEG0", "LEG1" };
 	struct kt kt = { .sticky_ms = 300 };
 
-	setenv("KT_TYPE", "cmirror", 1);
-	setenv("KT_FORMAT", "2", 1);
 	kt_bind(&kt);
 	for (int i = 0; i < 2; i++) {
 		kt_cover(&kt, legs[i]);

@@ -139,7 +139,6 @@ int main(void)
 {
 	struct kt kt = { .kmc = NULL };
 
-	setenv("KT_TYPE", "cmirror", 1);
 	for (uint32_t region = 0; region < KT_REGIONS; region++) {
 		kt_fill(kt_dev("LEG0"), region, FIRST);
 		kt_fill(kt_dev("LEG1"), region, SECOND);
@@ -150,6 +149,9 @@ int main(void)
 	IS_INT(kt_create(&kt, false), 0, "create");
 	test_policies(&kt);
 	test_membership(&kt);
+	setenv("KT_FORMAT", "1", 1);	/* test_target_degraded has the errors with leg states */
+	IS_INT(kt_reload(&kt, false), 0, "a table without leg states");
+	policy(&kt, "normal normal");
 	test_errors(&kt);
 	test_resync_read_fails(&kt);
 	test_lost_push(&kt);

@@ -118,8 +118,6 @@ int main(void)
 	block = mmap(NULL, 2 * (size_t)BLOCK_BYTES, PROT_READ | PROT_WRITE,
 		     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	written = block + BLOCK_BYTES;
-	setenv("KT_TYPE", "cmirror", 1);
-	setenv("KT_FORMAT", "2", 1);
 	kt_bind(&kt);
 	kt_parameter(&kt, "balance_reads", 0);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)

@@ -3,6 +3,7 @@
 #include "test/kmod/kt.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define LOG	"cmirror-disk 3 LVM-kt $KT_LOG 128 "
 #define LOG2	"cmirror-disk 6 LVM-kt $KT_LOG 128 ids=a,b "
@@ -68,14 +69,47 @@ static void test_messages(struct kt *kt)
 	IS_INT(kt_sh(kt, "[ $(grep -c policy=normal /proc/cmirror) = 2 ]"), 0, "nothing changes");
 }
 
-static void test_same_as_dm_mirror(struct kt *kt)
+static void test_printed_lines(struct kt *kt)
 {
-	IS_INT(kt_sh(kt, "{ dmsetup table kt && dmsetup status kt; } > /run/kt-lines"), 0, "lines");
-	IS_INT(kt_sh(kt, "dmsetup table kt | dmsetup load kt && dmsetup resume kt"), 0,
-	       "the printed table loads");
-	IS_INT(kt_sh(kt, "grep . /proc/cmirror"), 1, "and dm-mirror runs it");
-	IS_INT(kt_sh(kt, "{ dmsetup table kt && dmsetup status kt; } | cmp - /run/kt-lines"), 0,
-	       "with the same table and status lines");
+	IS_INT(kt_sh(kt, "dmsetup table kt | grep -Ex \"0 16384 mirror cmirror-disk 6 LVM-kt $LOG "
+		     "128 images=2 ids=a,b,c logs=-,-,$LOG 2 [0-9:]+ 0 $LEG 0 " END "\""), 0,
+	       "the table line");
+	IS_INT(kt_sh(kt, "dmsetup status kt | grep -Ex \"0 16384 mirror 2 [0-9:]+ $LEG 128/128 "
+		     "1 AA 3 clustered-disk $LOG A\""), 0, "the status line");
+	IS_INT(kt_reload(kt, true), 0, "a core log");
+	IS_INT(kt_sh(kt, "dmsetup table kt | grep -Ex \"0 16384 mirror cmirror-core 2 LVM-kt 128 "
+		     "2 [0-9:]+ 0 $LEG 0 " END "\""), 0, "its table line");
+	IS_INT(kt_sh(kt, "dmsetup status kt | grep ' 128/128 1 AA 1 clustered-core$'"), 0,
+	       "its status line");
+	kt_asked_reset(kt);
+	OK(kt_sh(kt, "dmsetup table kt | dmsetup load kt") > 0, "dm-mirror refuses the line");
+	OK(!(kt->asked & CMIRROR_ASK_CTR), "the daemon has not heard of it");
+	IS_INT(kt_sh(kt, KT_TABLE " | dmsetup load kt"), 0, "the target takes it");
+}
+
+/* The mirror ends inside the last byte of the bitmap. */
+static void test_sync_count(struct kt *kt)
+{
+	static const struct {
+		uint8_t op, first, bytes, byte;
+		int in_sync;
+	} step[] = {
+		{ CMIRROR_OP_SET, 64, 8, 0xf0, 96 }, { CMIRROR_OP_SET, 0, 16, 0x11, 72 },
+		{ CMIRROR_OP_CLEAR, 0, 16, 0x81, 95 }, { CMIRROR_OP_LOAD, 0, 3, 0x03, 92 },
+		{ CMIRROR_OP_LOAD, 0, 16, 0xff, 0 }, { CMIRROR_OP_CLEAR, 64, 8, 0xff, 61 },
+	};
+	uint8_t bits[KT_REGIONS / 8];
+
+	IS_INT(kt_sh(kt, "dmsetup create kt --table \"0 16000 cmirror cmirror-core 2 LVM-kt 128 "
+		     LEGS END "\""), 0, "a mirror of 125 regions");
+	IS_INT(kt_sync_count(), 125, "is in sync");
+	for (size_t i = 0; i < CM_ARRAY_COUNT(step); i++) {
+		memset(bits, step[i].byte, sizeof(bits));
+		IS_INT(kmc_oos(kt->kmc, kt->luid, step[i].op, step[i].first, bits, step[i].bytes),
+		       0, "change %zu", i);
+		IS_INT(kt_sync_count(), step[i].in_sync, "holds at once");
+	}
+	IS_INT(kt_remove(kt), 0, "remove");
 }
 
 static void test_three_legs(struct kt *kt)
@@ -104,13 +138,13 @@ int main(void)
 {
 	struct kt kt = { .kmc = NULL };
 
-	setenv("KT_TYPE", "cmirror", 1);
 	kt_bind(&kt);
 	IS_INT(kt_create(&kt, false), 0, "create");
 	test_bad_lines(&kt);
 	test_messages(&kt);
-	test_same_as_dm_mirror(&kt);
+	test_printed_lines(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
+	test_sync_count(&kt);
 	test_three_legs(&kt);
 	kt_unbind(&kt);
 	return tap_done();

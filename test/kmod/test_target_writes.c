@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* The target's writes and copies, where they differ from dm-mirror's. */
+/* The target's writes and copies, in a table without leg states. */
 #include "test/kmod/kt.h"
 
 #include <signal.h>
@@ -181,7 +181,7 @@ int main(void)
 	static const char *const devices[] = { "LOG", "LEG0", "LEG1" };
 	struct kt kt = { .sticky_ms = 600000 };
 
-	setenv("KT_TYPE", "cmirror", 1);
+	setenv("KT_FORMAT", "1", 1);
 	kt_bind(&kt);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)
 		kt_cover(&kt, devices[i]);

@@ -14,8 +14,8 @@ counted='n["marks"] - n["marks_hot"], n["mark_batches"], n["slot_writes"], n["mo
 . "$RIG_SRC/test/shell/lib/counts.sh"
 wait_for 60 "a quiet node 2" quiet
 
-# 512 KiB and 1 MiB are one bio each, so that kmirrord has all its regions in one pass, however busy
-# the machine is.
+# 512 KiB and 1 MiB are one bio each, so that all its regions are marked at once, however busy the
+# machine is.
 expect "8 cold regions" "0 0 1, 8 1 1 0" "$(put 512k 20 1)"
 hot_begin "$(put 64k 160 8)"
 # One process, which ends long before the TICK that is due after 30 s of writing.

@@ -21,13 +21,12 @@ end_at_first_failure() { # end_at_first_failure NAME PID
 	done
 }
 
-modprobe -a dm-mirror dm-log-cmirror || exit
+modprobe dm-log-cmirror || exit
 kernel_leaks > /dev/null	# of the boot
 dmesg -C
 for program in /usr/local/lib/cmirror-kmod/test_*; do
 	name=${program##*/} began=$SECONDS
 	[[ " ${CM_PROGRAMS:-$name} " == *" $name "* ]] || continue
-	[[ ! $name =~ ${KT_EXCEPT:-^$} ]] || continue
 	echo "--- $name"
 	: > /tmp/out
 	timeout -k 5 $((120 * RIG_SLOW)) "$program" >> /tmp/out 2>&1 &

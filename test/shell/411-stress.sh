@@ -14,7 +14,7 @@ reports='BUG|WARNING|Call Trace|Oops|blocked for more than|stall|lockup|refcount
 sysctl -qw kernel.hung_task_timeout_secs=$((30 * RIG_SLOW)) \
 	kernel.hung_task_warnings=-1 2> /dev/null
 
-modprobe -a dm-mirror dm-log-cmirror || exit
+modprobe dm-log-cmirror || exit
 dmesg -C
 timeout -k 5 $((KT_STRESS_S + 300 * RIG_SLOW)) \
 	"/usr/local/lib/cmirror-kmod/${KT_PROGRAM:-test_stress}" > /tmp/out 2>&1

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# 413 without copied buffers.
+# 411 without copied buffers.
 # subjects: module
-KT_UNCOPIED=1 exec bash /src/test/shell/413-degraded-stress.sh
+KT_UNCOPIED=1 exec bash /src/test/shell/411-stress.sh

@@ -53,7 +53,7 @@ refused() {
 	[ "$(kernel_refused "$kind")" -gt 0 ] || { echo "part: FAILED $kind: never"; failed=1; }
 }
 
-modprobe -a dm-mirror dm-log-cmirror || exit
+modprobe dm-log-cmirror || exit
 kernel_leaks > /dev/null	# of the boot
 kernel_is_silent || failed=1
 kernel_refuses=1 run refused $programs/test_refused

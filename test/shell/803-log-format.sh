@@ -18,7 +18,7 @@ wait_sync vg/data
 format_is 1
 writers_start /dev/vg/data 600 256 10
 marker_put first
-old_table=$(on 2 dmsetup table vg-data)
+old_table=$(on 2 dmsetup table vg-data | sed 's/ mirror cmirror-/ cmirror cmirror-/')
 
 echo "== the upgrade waits for every configured node"
 on 2 lvchange --refresh vg/data

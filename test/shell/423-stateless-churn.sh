@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# 423 with log format 2.
+# 422 with tables that have no leg states.
 # subjects: module
 # rig: --kernel debug --mem 640M
-KT_FORMAT=2 exec bash /src/test/shell/423-target-churn.sh
+KT_FORMAT=1 exec bash /src/test/shell/422-churn.sh
