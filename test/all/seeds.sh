@@ -1,17 +1,17 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# 167,400 seeds of the simulator: 3,720 of each class with each client. Some with a core log, some
+# 100,440 seeds of the simulator: 3,720 of each class with each client. Some with a core log, some
 # with an administrator; and every mutant of the simulator is caught. Then 111,000 with log
 # format 2.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 sim=${CM_TOP_BUILDDIR:-.}/test/sim/sim
 for start in 1 621 1241 1861 2481 3101; do
-	for client in stock module mixed target any; do
+	for client in stock mixed target; do
 		all_one "$client, all classes, 620 seeds from $start" \
 			"$sim" --client $client --seeds 620 --start $start
 	done
 done
-for client in stock module mixed target any; do
+for client in stock mixed target; do
 	all_one "$client, all classes, 100 seeds with a core log" \
 		"$sim" --client $client --seeds 100 --core
 	all_one "$client, all classes, 300 seeds with an administrator" \
@@ -29,8 +29,8 @@ all_one 'arrays that stall, 50,000 seeds' \
 	"$sim" --format 2 --client target --class stall --seeds 50000 --start 100001
 all_one 'format 2, stock, 200 seeds' "$sim" --format 2 --client stock --seeds 200
 all_one 'format 2, mixed, 400 seeds' "$sim" --format 2 --client mixed --seeds 400
-all_one 'format 2, any, 100 seeds with an administrator' \
-	"$sim" --format 2 --client any --seeds 100 --admin
+all_one 'format 2, mixed, 100 seeds with an administrator' \
+	"$sim" --format 2 --client mixed --seeds 100 --admin
 all_one 'proxies, target, 600 seeds' "$sim" --proxies --client target --seeds 600
 all_one 'proxies, mixed, 100 seeds' "$sim" --proxies --client mixed --seeds 100
 all_one 'a first copy, mixed, 500 seeds' "$sim" --first-copy --client mixed --seeds 500

@@ -117,8 +117,8 @@ struct sim_rhe {			/* dm-region-hash.c: struct dm_region */
 #define SIM_FREEZES	(2u * SIM_NODES)
 
 struct sim_freeze {
-	uint64_t id, lo, hi, out, written, wait_us, deadline_us, void_at_us;
-	bool is_effective, is_told;
+	uint64_t id, lo, hi, out, written, deadline_us, void_at_us;
+	bool is_told;
 };
 
 struct sim_claim {
@@ -128,19 +128,18 @@ struct sim_claim {
 };
 
 struct sim_kmod {
-	bool is_on, is_core;
-	uint8_t state, mode, want_mode;
-	bool oos_durable, log_failed, in_pass, has_held, may_balance;
+	bool is_core;
+	uint8_t state, mode;
+	bool oos_durable, log_failed, has_held, may_balance;
 	uint32_t ask;
-	bool news_due, wake_due;
+	bool news_due;
 	uint64_t held, writes;
 	bool is_answered;
 	int answer;
 	struct sim_th *waiter;
 	struct cml_slot_where where;
-	uint64_t oos, want_oos, frozen, want_frozen;
+	uint64_t oos, frozen;
 	uint64_t marks, dirty, recent, failed, voids, durable, submitted;
-	uint64_t set_gen, inflight_gen, durable_gen, flushed_gen;
 	bool is_wanted, is_inflight;
 	uint32_t tries;
 	uint64_t retry_us;
@@ -447,9 +446,7 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	X(TWO_REPLIES, "two-replies") X(NO_REPLY, "no-reply") X(BAD_PAGE, "bad-page") \
 	X(NO_SELF_FENCE, "no-self-fence") X(ONE_COPY, "one-copy") \
 	/* of the module */ \
-	X(NO_PASS, "no-pass") X(EARLY_FREEZE, "early-freeze") \
-	/* of the target */ \
-	X(COPY_UNDRAINED, "copy-undrained") \
+	X(EARLY_FREEZE, "early-freeze") X(COPY_UNDRAINED, "copy-undrained") \
 	X(WRITE_IN_COPY, "write-in-copy") X(MARK_UNWRITTEN, "mark-unwritten") \
 	X(FAILED_WRITE_ACKED, "failed-write-acked") \
 	/* of the target, clvmd and cmirrord with log format 2 */ \
@@ -527,8 +524,8 @@ struct sim_result {			/* shared with the parent process */
 	char text[512];
 };
 
-/* What tables are loaded with. Each by chance: mixed, of the first two; any, of all three. */
-enum sim_client { SIM_STOCK, SIM_MODULE, SIM_MIXED, SIM_TARGET, SIM_ANY_CLIENT };
+/* What tables are loaded with. Mixed: each with one of the others, by chance. */
+enum sim_client { SIM_STOCK, SIM_TARGET, SIM_MIXED };
 
 #define SIM_ANY		UINT32_MAX
 
@@ -746,11 +743,6 @@ bool sim_km_load(struct sim_mirror *m);
 void sim_km_resume(struct sim_th *th, struct sim_mirror *m);
 void sim_km_presuspend(struct sim_mirror *m);
 void sim_km_postsuspend(struct sim_th *th, struct sim_mirror *m);
-int sim_km_is_remote(struct sim_mirror *m, uint64_t region);
-int sim_km_in_sync(struct sim_mirror *m, uint64_t region);
-int sim_km_flush(struct sim_th *th, struct sim_mirror *m);
-/* Between judging writes and marking them kmirrord may be preempted. */
-void sim_km_preempted(struct sim_th *th, struct sim_mirror *m);
 int sim_km_get_work(struct sim_mirror *m, uint64_t *region);
 void sim_km_set_sync(struct sim_mirror *m, uint64_t region, bool ok);
 void sim_km_written(struct sim_mirror *m, uint32_t leg, int result);
@@ -760,7 +752,6 @@ void sim_km_stop_done(struct sim_node *nd, uint64_t luid);
 void sim_km_released(struct sim_node *nd);
 void sim_km_news(struct sim_mirror *m);
 void sim_km_look(const struct sim_mirror *m, struct kmod_look *look);
-/* For the target, which has no passes. */
 bool sim_km_is_usable(const struct sim_mirror *m);
 bool sim_km_is_held(struct sim_mirror *m, uint64_t region);
 void sim_km_mark(struct sim_mirror *m, uint64_t regions);	/* a mask; writes the page */

@@ -55,7 +55,7 @@ static struct sim_mirror *kmod_mirror(struct sim_node *nd, uint64_t luid)
 	uint32_t i;
 
 	for (i = 0; i < 2; i++)
-		if (nd->mirror[i].is_used && nd->mirror[i].km.is_on && nd->mirror[i].luid == luid)
+		if (nd->mirror[i].is_used && nd->mirror[i].is_target && nd->mirror[i].luid == luid)
 			return &nd->mirror[i];
 	return NULL;
 }

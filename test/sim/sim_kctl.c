@@ -66,7 +66,7 @@ static void simple(struct sim_th *th, struct sim_mirror *m, uint32_t type)
 {
 	struct kabi_req req;
 
-	if (m->km.is_on) {
+	if (m->is_target) {
 		module(th, m, type);
 		return;
 	}
@@ -86,16 +86,8 @@ static void threads_stop(struct sim_th *th, struct sim_mirror *m)
 
 enum sim_client sim_ctl_client_draw(struct sim *s)
 {
-	/* Few stock tables: one of them turns read balancing off for all. */
-	static const enum sim_client any[] = { SIM_STOCK, SIM_MODULE, SIM_TARGET, SIM_TARGET };
-	enum sim_client with_module = s->degraded ? SIM_TARGET : SIM_MODULE;
-
 	if (s->opts.client == SIM_MIXED)
-		return sim_chance(s, 2) ? with_module : SIM_STOCK;
-	if (s->opts.client == SIM_ANY_CLIENT && s->degraded)
-		return sim_chance(s, 4) ? SIM_STOCK : SIM_TARGET;
-	if (s->opts.client == SIM_ANY_CLIENT)
-		return any[sim_rand(s, CM_ARRAY_COUNT(any))];
+		return sim_chance(s, 2) ? SIM_TARGET : SIM_STOCK;
 	return s->opts.client;
 }
 
@@ -117,20 +109,18 @@ struct sim_mirror *sim_ctl_load(struct sim_th *th, struct sim_node *nd, enum sim
 	m->says_nosync = sim_rare(nd->s, 4) && check_truth(nd->s)->has_sb;
 	if (m->says_nosync)
 		sim_mark(nd->s, MARK_nosync_tables);
-	if (client == SIM_MIXED || client == SIM_ANY_CLIENT)
+	if (client == SIM_MIXED)
 		client = sim_ctl_client_draw(nd->s);
 	if (layout)
 		m->layout = *layout;
 	m->default_leg = m->layout.source;
-	m->is_target = client == SIM_TARGET;
-	if (client != SIM_STOCK) {
+	if (client == SIM_TARGET) {
 		sim_th_sleep(th, sim_between(nd->s, 10, 500));
 		if (!sim_km_load(m)) {
 			m->is_used = false;
 			return NULL;
 		}
-		m->kmirrord =
-			sim_th_start(nd, m->is_target ? sim_target_worker : sim_kern_kmirrord, m);
+		m->kmirrord = sim_th_start(nd, sim_target_worker, m);
 		sim_kern_wakeup(m);
 		return m;
 	}
@@ -394,8 +384,8 @@ static void status(struct sim_th *th, void *arg)
 	struct sim_mirror *m = arg;
 	struct kabi_req req;
 
-	(void)sim_log_sync_count(th, m);
-	if (!m->km.is_on) {
+	if (!m->is_target) {
+		(void)sim_log_sync_count(th, m);
 		sim_klog_fill(m, &req, KABI_STATUS_INFO);
 		(void)sim_rpc_safe(th, m, &req, NULL);
 	}

@@ -36,7 +36,7 @@ static struct sim_mirror *find(struct sim_node *nd, uint64_t luid)
 	uint32_t i;
 
 	for (i = 0; i < 2; i++)
-		if (nd->mirror[i].is_used && nd->mirror[i].km.is_on &&
+		if (nd->mirror[i].is_used && nd->mirror[i].is_target &&
 		    nd->mirror[i].luid == luid)
 			return &nd->mirror[i];
 	return NULL;
@@ -122,7 +122,7 @@ void sim_km_look(const struct sim_mirror *m, struct kmod_look *look)
 	memset(look, 0, sizeof(*look));
 	look->luid = m->luid;
 	look->state = km->state;
-	look->mode = km->want_mode;
+	look->mode = km->mode;
 	look->ask = km->ask;
 	look->failed_legs = km->failed_legs;
 	for_each_leg(leg, m->nd->nr == 1 ? 0 : km->failed_legs)	/* node 2 has an older module */
@@ -150,63 +150,34 @@ void sim_km_look(const struct sim_mirror *m, struct kmod_look *look)
 	look->failed_count = list_out(look->failed, km->failed);
 }
 
-/* ---- what holds, and passes: cmk_map.c ---- */
-
-static void wake_ev(struct sim *s, const struct sim_ev *ev)
-{
-	struct sim_mirror *m = mirror_of(s, ev);
-
-	if (m && m->km.wake_due && m->km.state == CMIRROR_RUNNING)
-		sim_kern_wakeup(m);
-	if (m)
-		m->km.wake_due = false;
-}
-
-static void wake(struct sim_mirror *m)
-{
-	if (m->is_target) {
-		sim_kern_wakeup(m);
-		return;
-	}
-	if (m->km.wake_due || m->km.state != CMIRROR_RUNNING)
-		return;
-	m->km.wake_due = true;
-	sim_mark(m->nd->s, MARK_wakes);
-	mirror_after(m, sim_between(m->nd->s, 50, 500), wake_ev);
-}
+/* ---- which writes wait: cmk_map.c ---- */
 
 static void freezes_look(struct sim_mirror *m);
 
-static void apply(struct sim_mirror *m)
+/* After the daemon has said something about oos, frozen or the mode. */
+static void pushed(struct sim_mirror *m, bool is_changed)
 {
-	struct sim_kmod *km = &m->km;
-	bool is_changed = km->oos != km->want_oos || km->frozen != km->want_frozen ||
-			  km->mode != km->want_mode;
-	uint32_t i;
-
-	km->in_pass = false;
-	km->mode = km->want_mode;
-	km->oos = km->want_oos;
-	km->frozen = km->want_frozen;
-	for (i = 0; i < SIM_FREEZES; i++) {
-		struct sim_freeze *freeze = &km->freeze[i];
-
-		if (!freeze->id || freeze->is_effective)
-			continue;
-		freeze->is_effective = true;
-		freeze->deadline_us = m->nd->s->now_us + freeze->wait_us;
-	}
 	freezes_look(m);
-	if (is_changed && km->has_held) {
-		km->has_held = false;
-		wake(m);
+	if (is_changed && m->km.has_held) {
+		m->km.has_held = false;
+		sim_kern_wakeup(m);
 	}
 }
 
-static void changed(struct sim_mirror *m)
+static void map_set(struct sim_mirror *m, uint64_t *map, uint64_t regions)
 {
-	if (!m->km.in_pass || sim_mutant(m->nd->s, MUT_NO_PASS, 1))
-		apply(m);
+	bool is_changed = *map != regions;
+
+	*map = regions;
+	pushed(m, is_changed);
+}
+
+static void mode_set(struct sim_mirror *m, uint8_t mode)
+{
+	bool is_changed = m->km.mode != mode;
+
+	m->km.mode = mode;
+	pushed(m, is_changed);
 }
 
 static bool is_durable(const struct sim_kmod *km, uint64_t region)
@@ -271,25 +242,6 @@ bool sim_km_is_held(struct sim_mirror *m, uint64_t region)
 	return is_held;
 }
 
-int sim_km_is_remote(struct sim_mirror *m, uint64_t region)
-{
-	m->km.in_pass = true;
-	return is_live(&m->km) && sim_km_is_held(m, region);
-}
-
-void sim_km_preempted(struct sim_th *th, struct sim_mirror *m)
-{
-	if (m->km.is_on && sim_chance(m->nd->s, 4))
-		sim_th_sleep(th, sim_between(m->nd->s, 10, 5000));
-}
-
-int sim_km_in_sync(struct sim_mirror *m, uint64_t region)
-{
-	if (m->km.in_pass)
-		return !sim_mutant(m->nd->s, MUT_IN_SYNC_ZERO, 50);
-	return !(m->km.oos & bit(region));
-}
-
 /* ---- marks and the page: cmk_slot.c ---- */
 
 static void page_encode(struct sim_mirror *m)
@@ -315,7 +267,6 @@ static void page_write(struct sim_mirror *m)
 		return;
 	km->is_wanted = false;
 	km->is_inflight = true;
-	km->inflight_gen = km->set_gen;
 	km->submitted = km->marks;
 	page_encode(m);
 	sim_trace(m->nd->s, m->nd, "module writes its page: 0x%llx",
@@ -333,7 +284,6 @@ void sim_km_written(struct sim_mirror *m, uint32_t leg, int result)
 	module_barrier_update(m);
 	if (!km->page_errors) {
 		km->tries = 0;
-		km->durable_gen = km->inflight_gen;
 		km->durable = km->marks & km->submitted;
 	} else if (km->page_errors != km->page_legs) {
 		km->tries = 0;
@@ -347,31 +297,20 @@ void sim_km_written(struct sim_mirror *m, uint32_t leg, int result)
 		}
 	}
 	page_write(m);
-	m->is_queued |= m->is_target;
-	sim_th_kick(m->kmirrord);
+	sim_kern_wakeup(m);
 	sim_th_kick(km->waiter);
-}
-
-static void mark(struct sim_kmod *km, uint64_t region)
-{
-	km->dirty |= bit(region);
-	km->recent |= bit(region);
-	if (km->marks & bit(region))
-		return;
-	km->marks |= bit(region);
-	km->set_gen++;
-	km->is_wanted = true;
 }
 
 void sim_km_mark(struct sim_mirror *m, uint64_t regions)
 {
-	uint64_t dirty = m->km.dirty;
+	struct sim_kmod *km = &m->km;
+	uint64_t fresh = regions & ~km->marks;
 
 	if (m->nd->s->degraded)
-		m->km.unused |= regions & ~m->km.marks;
-	for (regions &= ~m->km.marks; regions; regions &= regions - 1)
-		mark(&m->km, (uint64_t)__builtin_ctzll(regions));
-	m->km.dirty = dirty;	/* cmk_dirty_refresh() */
+		km->unused |= fresh;
+	km->marks |= fresh;
+	km->recent |= fresh;
+	km->is_wanted |= fresh != 0;
 	page_write(m);
 }
 
@@ -385,42 +324,6 @@ void sim_km_set_dirty(struct sim_mirror *m, uint64_t region, bool is_dirty)
 		m->km.dirty &= ~bit(region);
 		freezes_look(m);
 	}
-}
-
-int sim_km_flush(struct sim_th *th, struct sim_mirror *m)
-{
-	struct sim_kmod *km = &m->km;
-	uint64_t set_gen;
-	bool is_refused = false;
-	uint32_t i;
-
-	for (i = 0; i < m->clear_count; i++) {
-		km->dirty &= ~bit(m->clear[i]);
-		km->recent |= bit(m->clear[i]);
-	}
-	for (i = 0; i < m->mark_count; i++) {
-		if (is_live(km))
-			mark(km, m->mark[i]);
-		else
-			is_refused = true;
-	}
-	m->mark_count = m->clear_count = 0;
-	freezes_look(m);
-	set_gen = km->set_gen;
-	while (!km->is_core && !km->log_failed && km->flushed_gen != set_gen &&
-	       km->durable_gen < km->set_gen) {
-		if (sim_mutant(m->nd->s, MUT_EARLY_REPLY, 20))
-			break;
-		page_write(m);
-		if (!km->is_inflight)
-			sim_th_sleep(th, RETRY_US / 4);
-		else
-			sim_th_block(th);
-	}
-	if (!km->log_failed)
-		km->flushed_gen = set_gen;
-	apply(m);
-	return is_refused || (km->log_failed && km->flushed_gen != set_gen) ? -EIO : 0;
 }
 
 /* ---- lazy clears: cmk_clerk.c ---- */
@@ -514,14 +417,14 @@ static void batch(struct sim_mirror *m)
 static void regions_thaw(struct sim_mirror *m, struct sim_freeze *freeze, uint64_t mask)
 {
 	struct sim_kmod *km = &m->km;
+	uint64_t frozen = 0;
 	uint32_t i;
 
 	km->voids &= ~(mask & frozen_by(freeze));
 	freeze->out |= mask;
-	km->want_frozen = 0;
 	for (i = 0; i < SIM_FREEZES; i++)
-		km->want_frozen |= frozen_by(&km->freeze[i]);
-	changed(m);
+		frozen |= frozen_by(&km->freeze[i]);
+	map_set(m, &km->frozen, frozen);
 }
 
 static void freezes_look(struct sim_mirror *m)
@@ -533,7 +436,7 @@ static void freezes_look(struct sim_mirror *m)
 		struct sim_freeze *freeze = &km->freeze[i];
 		uint64_t written = km->dirty & range(freeze->lo, freeze->hi);
 
-		if (!freeze->id || !freeze->is_effective || freeze->is_told ||
+		if (!freeze->id || freeze->is_told ||
 		    (written && m->nd->s->now_us < freeze->deadline_us &&
 		     m->nd->s->opts.mutant != MUT_EARLY_FREEZE))
 			continue;
@@ -564,9 +467,8 @@ static void freeze(struct sim_mirror *m, const struct kmod_push *push)
 	*free_one = (struct sim_freeze){ .id = push->claim_id, .lo = push->lo, .hi = push->hi,
 					 .void_at_us = m->nd->s->now_us +
 						       push->patience_ms * US_MS,
-					 .wait_us = push->wait_ms * US_MS };
-	km->want_frozen |= range(push->lo, push->hi);
-	changed(m);
+					 .deadline_us = m->nd->s->now_us + push->wait_ms * US_MS };
+	map_set(m, &km->frozen, km->frozen | range(push->lo, push->hi));
 }
 
 static void thaw(struct sim_mirror *m, uint64_t id, bool is_all, uint64_t region)
@@ -633,7 +535,7 @@ static void claim_new(struct sim_mirror *m, const struct kmod_push *push)
 					.skipped_legs = push->skipped_legs,
 					.cut = push->hi, .next = push->lo, .out = out << push->lo };
 	claims_look(m);
-	wake(m);
+	sim_kern_wakeup(m);
 }
 
 static void claim_cut(struct sim_mirror *m, uint64_t id, uint64_t hi)
@@ -686,7 +588,7 @@ int sim_km_get_work(struct sim_mirror *m, uint64_t *region)
 			best = claim;
 	}
 	if (!best || copying & bit(next_of(km, best)) ||
-	    __builtin_popcountll(copying) >= (m->is_target ? TARGET_COPIES : 1))
+	    __builtin_popcountll(copying) >= TARGET_COPIES)
 		return 0;
 	*region = next_of(km, best);
 	best->next = *region + 1;
@@ -734,7 +636,6 @@ void sim_km_failed(struct sim_mirror *m, uint64_t region)
 	struct sim_kmod *km = &m->km;
 
 	km->oos |= bit(region);
-	km->want_oos |= bit(region);
 	km->failed |= bit(region);
 	km->oos_durable = false;
 	ask(m, CMIRROR_ASK_FAILED);
@@ -750,10 +651,9 @@ static void oos_load(struct sim_mirror *m, const struct kmod_push *push)
 	memcpy(&bits, push->bits, push->bytes < 8 ? push->bytes : 8);
 	/* What is behind the bytes stays; so does what failed, until the daemon says it knows. */
 	if (push->bytes < 8)
-		bits |= m->km.want_oos & ~(bit(push->bytes * 8) - 1);
-	m->km.want_oos = (bits | m->km.failed) & range(0, m->nd->s->region_count);
+		bits |= m->km.oos & ~(bit(push->bytes * 8) - 1);
 	m->km.oos_durable = false;
-	changed(m);
+	map_set(m, &m->km.oos, (bits | m->km.failed) & range(0, m->nd->s->region_count));
 }
 
 static void marks_put(struct sim_mirror *m, const struct kmod_push *push)
@@ -781,10 +681,9 @@ void sim_km_push(struct sim_node *nd, const struct kmod_push *push)
 		marks_put(m, push);
 		break;
 	case KMOD_PUSH_MODE:
-		m->km.want_mode = push->mode;
 		m->km.oos_durable = push->oos_durable;
-		m->km.may_balance = m->is_target && push->may_balance;
-		changed(m);
+		m->km.may_balance = push->may_balance;
+		mode_set(m, push->mode);
 		break;
 	case KMOD_PUSH_FREEZE:
 		freeze(m, push);
@@ -865,14 +764,12 @@ void sim_km_released(struct sim_node *nd)
 	for (i = 0; i < 2; i++) {
 		struct sim_mirror *m = &nd->mirror[i];
 
-		if (!m->is_used || !m->km.is_on)
+		if (!m->is_used || !m->is_target)
 			continue;
 		m->km.may_balance = false;
 		if (nd->s->degraded)
 			sim_km_claims_stop(m);
-		if (m->km.want_mode == CMIRROR_MODE_ALL)
-			m->km.want_mode = CMIRROR_MODE_IN_SYNC;
-		changed(m);
+		mode_set(m, m->km.mode == CMIRROR_MODE_ALL ? CMIRROR_MODE_IN_SYNC : m->km.mode);
 	}
 }
 
@@ -901,7 +798,7 @@ bool sim_km_load(struct sim_mirror *m)
 {
 	struct sim *s = m->nd->s;
 
-	m->km.is_on = true;
+	m->is_target = true;
 	m->km.is_core = s->opts.is_core;
 	m->km.state = CMIRROR_NEW;
 	m->luid = 1000 + ++m->nd->luid_last;	/* no other has ever had it */
@@ -929,7 +826,7 @@ static void stop_wait(struct sim_th *th, struct sim_mirror *m, uint64_t killed_a
 
 void sim_km_resume(struct sim_th *th, struct sim_mirror *m)
 {
-	struct sim_kmod fresh = { .is_on = true, .is_core = m->km.is_core,
+	struct sim_kmod fresh = { .is_core = m->km.is_core,
 				  .state = CMIRROR_RESUMING, .news_due = m->km.news_due,
 				  .flushes_left = m->km.flushes_left + m->km.is_batching };
 
@@ -937,7 +834,7 @@ void sim_km_resume(struct sim_th *th, struct sim_mirror *m)
 	if (m->km.state == CMIRROR_STOPPING)
 		stop_wait(th, m, UINT64_MAX);
 	m->km = fresh;
-	m->km.oos = m->km.want_oos = range(0, m->nd->s->region_count);
+	m->km.oos = range(0, m->nd->s->region_count);
 	if (ask_and_wait(th, m, CMIRROR_ASK_RESUME, 60 * US_S, false))
 		m->km.state = CMIRROR_REFUSED;
 }
@@ -947,7 +844,6 @@ void sim_km_presuspend(struct sim_mirror *m)
 	if (m->km.state != CMIRROR_RUNNING)
 		return;
 	m->km.state = CMIRROR_PRESUSPENDED;
-	m->km.wake_due = false;
 	claims_look(m);
 	ask(m, CMIRROR_ASK_PRESUSPEND);
 }

@@ -82,7 +82,7 @@ static void usage(void)
 	uint32_t i;
 
 	fprintf(stderr, "usage: sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] "
-		"[--nodes 1..%u] [--core|--disk] [--client stock|module|mixed|target|any] "
+		"[--nodes 1..%u] [--core|--disk] [--client stock|target|mixed] "
 		"[--format 1|2] [--proxies] [--late-timers] [--mutant NAME] "
 		"[--admin] [--move|--first-copy] [--steps N] [--trace] [--all-mutants] [--jobs N]\n"
 		"       sim --world NAME|small|large [--overtakes N|any] [--path PATH] "
@@ -118,8 +118,7 @@ static const char *get_class(uint32_t i)
 }
 
 static const char *const client_name[] = {
-	[SIM_STOCK] = "stock", [SIM_MODULE] = "module", [SIM_MIXED] = "mixed",
-	[SIM_TARGET] = "target", [SIM_ANY_CLIENT] = "any",
+	[SIM_STOCK] = "stock", [SIM_TARGET] = "target", [SIM_MIXED] = "mixed",
 };
 
 static const char *get_client(uint32_t i)
@@ -293,10 +292,8 @@ static void options_check(struct plan *plan)
 		exit(2);
 	}
 	plan->opts.is_format2 |= plan->class >= CLASS_ARRAYS;
-	if (plan->opts.is_format2 && (plan->opts.is_core || plan->opts.client == SIM_MODULE ||
-				      plan->has_worlds || plan->stream)) {
-		fprintf(stderr, "sim: log format 2 excludes --core, --client module, --world and "
-			"--stream\n");
+	if (plan->opts.is_format2 && (plan->opts.is_core || plan->has_worlds || plan->stream)) {
+		fprintf(stderr, "sim: log format 2 excludes --core, --world and --stream\n");
 		exit(2);
 	}
 }
@@ -350,48 +347,31 @@ static uint32_t run_class(const struct plan *plan, enum sim_class class)
 }
 
 /* Seeds beyond the default ones that have found something. */
-static const struct {
+static const struct known_seed {
 	enum sim_class class;
-	uint64_t seed;
 	enum sim_client client;
-	bool is_core;
+	uint64_t seed;
 } found_by[] = {
-	/* a merge that waited for a joiner without tables */
-	{ CLASS_MIX, 11, SIM_MIXED, true },
-	/* legs called healthy while a failed write is held: nobody reloaded */
-	{ CLASS_LEGS, 444, SIM_STOCK, false },
-	/* a joiner in the tables whose LEAVE is on the disk */
-	{ CLASS_PARTITION, 263, SIM_STOCK, false },
-	/* a merge that waited for one who had left and joined again */
-	{ CLASS_DAEMON, 109, SIM_MIXED, false },
-	/* a log opened, while one came back that had it open without quorum */
-	{ CLASS_PARTITION, 183, SIM_MODULE, false },
-	/* a region of two claims, of which one could not be ended */
-	{ CLASS_DAEMON, 299, SIM_MODULE, false },
-	/* a copy of the kernel's whose claim nobody knew after a restart */
-	{ CLASS_RARE, 1204, SIM_MODULE, false },
-	/* the next table resumed before the end of the last one was seen */
-	{ CLASS_LOG, 5024, SIM_MODULE, false },
-	/* hundreds of messages a second about one held write, while a suspend waited for a leg */
-	{ CLASS_RARE, 803, SIM_MODULE, false },
-	/* of the simulator: a joiner, whole after a partition, was taken for the other side's */
-	{ CLASS_PARTITION, 3687, SIM_MIXED, false },
-	/* of the simulator: a new proposal was taken for the range of an orphaned copy */
-	{ CLASS_RARE, 241547043, SIM_MIXED, false },
+	{ CLASS_LEGS, SIM_STOCK, 444 },		/* legs were called healthy under a held write */
+	{ CLASS_PARTITION, SIM_STOCK, 263 },	/* a joiner in the tables had left on the disk */
 };
+
+static void seeds_start(struct plan plan, const struct known_seed *seed, size_t count,
+			void *failures)
+{
+	for (size_t i = 0; i < count; i++) {
+		plan.opts.class = seed[i].class;
+		plan.opts.client = seed[i].client;
+		plan.opts.seed = seed[i].seed;
+		sim_jobs_start(&plan.opts, false, ended, failures);
+	}
+}
 
 static void run_found_by(const struct plan *plan)
 {
-	struct sim_opts o = plan->opts;
-	uint32_t i, failures = 0;
+	uint32_t failures = 0;
 
-	for (i = 0; i < CM_ARRAY_COUNT(found_by); i++) {
-		o.class = found_by[i].class;
-		o.seed = found_by[i].seed;
-		o.client = found_by[i].client;
-		o.is_core = found_by[i].is_core;
-		sim_jobs_start(&o, false, ended, &failures);
-	}
+	seeds_start(*plan, found_by, CM_ARRAY_COUNT(found_by), &failures);
 	sim_jobs_drain();
 	tell(!failures, "seeds that have found something");
 }
@@ -439,8 +419,8 @@ static void mutant_run(const struct plan *plan, uint32_t mutant, struct caught *
 	uint32_t class;
 
 	o.mutant = mutant;
-	if (mutant >= MUT_NO_PASS)
-		o.client = mutant >= MUT_COPY_UNDRAINED ? SIM_TARGET : SIM_MODULE;
+	if (mutant >= MUT_EARLY_FREEZE)
+		o.client = SIM_TARGET;
 	if (mutant >= MUT_READ_WRITE_ONLY)
 		o.client = SIM_STOCK;
 	o.is_format2 = mutant >= MUT_ALWAYS_BALANCE;
@@ -566,11 +546,7 @@ static void print_marks(void)
 }
 
 /* As found_by[], for log format 2. */
-static const struct known_seed {
-	enum sim_class class;
-	enum sim_client client;
-	uint64_t seed;
-} found_by_format2[] = {
+static const struct known_seed found_by_format2[] = {
 	{ CLASS_ARRAYS, SIM_TARGET, 729 },	/* two different records of one generation */
 	{ CLASS_ARRAYS, SIM_TARGET, 2628 },	/* the same, on a new log */
 	{ CLASS_PARTITION, SIM_TARGET, 180 },	/* the same, against a witness */
@@ -610,17 +586,6 @@ static const struct known_seed found_by_move[] = {
 	{ CLASS_DAEMON, SIM_MIXED, 81 },	/* a forgotten copy failed, and held all writes */
 	{ CLASS_LOG, SIM_TARGET, 819804705 },	/* a slow takeover was taken for the end */
 };
-
-static void seeds_start(struct plan plan, const struct known_seed *seed, size_t count,
-			void *failures)
-{
-	for (size_t i = 0; i < count; i++) {
-		plan.opts.class = seed[i].class;
-		plan.opts.client = seed[i].client;
-		plan.opts.seed = seed[i].seed;
-		sim_jobs_start(&plan.opts, false, ended, failures);
-	}
-}
 
 static void run_format2(const struct plan *defaults)
 {
@@ -664,15 +629,11 @@ static void run_seeds(const struct plan *plan, bool is_default)
 	run_client(plan);
 	if (is_default) {
 		others.count = SEEDS_OTHERS;
-		others.opts.client = SIM_MODULE;
+		others.opts.client = SIM_TARGET;
 		run_client(&others);
 		others.opts.has_admin = true;
 		run_client(&others);
 		others.opts.has_admin = false;
-		others.opts.client = SIM_TARGET;
-		run_client(&others);
-		others.opts.client = SIM_ANY_CLIENT;
-		run_client(&others);
 		others.opts.client = SIM_MIXED;
 		run_client(&others);
 		others.opts.is_core = true;

@@ -71,10 +71,10 @@ void sim_daemon_start(struct sim_node *nd)
 	sim_locks_drop(nd, SIM_NODES, WANT_OWN);
 	sim_net_changed(s, sim_between(s, 1, 200) * US_MS);
 	for (i = 0; i < 2; i++)
-		if (nd->mirror[i].is_used && nd->mirror[i].km.is_on &&
+		if (nd->mirror[i].is_used && nd->mirror[i].is_target &&
 		    sim_host_kmod_ctr(&nd->mirror[i]))
 			sim_km_news(&nd->mirror[i]);
-	if (nd->live >= 0 && !nd->mirror[nd->live].km.is_on)
+	if (nd->live >= 0 && !nd->mirror[nd->live].is_target)
 		sim_host_wake(nd);	/* a live table of a former process: let its kernel ask */
 }
 

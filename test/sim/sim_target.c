@@ -295,7 +295,8 @@ void sim_target_worker(struct sim_th *th, void *arg)
 			sim_th_block(th);
 			continue;
 		}
-		sim_km_preempted(th, m);
+		if (sim_chance(m->nd->s, 4))	/* it is preempted */
+			sim_th_sleep(th, sim_between(m->nd->s, 10, 5000));
 		m->is_queued = false;
 		queue_judge(m);
 		copy_work(m);
