@@ -443,7 +443,6 @@ void cmk_legs_leave(struct cmk_log *log);
 int cmk_nl_register(void);
 void cmk_nl_unregister(void);
 u32 cmk_daemon(void);				/* port of its socket; 0 = none is bound */
-u16 cmk_daemon_version(void);			/* of the interface, as last agreed */
 /* Send NEWS. 0, -ENOTCONN, or a reason to try again. */
 int cmk_tell_news(struct cmk_log *log, u32 ask);
 int cmk_tell_gone(u64 luid);

@@ -18,12 +18,6 @@
 			 2u * (CMIRROR_LIST_MAX * sizeof(u64) + NLA_HDRLEN))
 
 static u32 daemon_port;		/* under cmk_mutex; read without */
-static u16 daemon_version;	/* likewise */
-
-u16 cmk_daemon_version(void)
-{
-	return READ_ONCE(daemon_version);
-}
 
 u32 cmk_daemon(void)
 {
@@ -491,7 +485,7 @@ static int do_marks_get(struct genl_info *info, struct cmk_log *log)
 
 static int fill_version(struct sk_buff *skb, struct genl_info *info, struct cmk_log *log)
 {
-	return nla_put_u16(skb, CMIRROR_A_VERSION, daemon_version);
+	return nla_put_u16(skb, CMIRROR_A_VERSION, CMIRROR_VERSION);
 }
 
 /* ---- who may ---- */
@@ -504,16 +498,14 @@ static int do_bind(struct genl_info *info)
 		return -EINVAL;
 	lo = nla_get_u16(info->attrs[CMIRROR_A_VERSION_MIN]);
 	hi = nla_get_u16(info->attrs[CMIRROR_A_VERSION_MAX]);
-	if (lo > CMIRROR_VERSION || hi < CMIRROR_VERSION_MIN) {
-		GENL_SET_ERR_MSG(info, "the module supports interface version 1 to 3: update it, "
-				 "or cmirrord");
+	if (lo > CMIRROR_VERSION || hi < CMIRROR_VERSION) {
+		GENL_SET_ERR_MSG(info, "the module has interface version 3: update it or cmirrord");
 		return -EPROTONOSUPPORT;
 	}
 	if (daemon_port && daemon_port != info->snd_portid) {
 		GENL_SET_ERR_MSG(info, "another cmirrord is bound");
 		return -EBUSY;
 	}
-	WRITE_ONCE(daemon_version, min_t(u16, hi, CMIRROR_VERSION));
 	WRITE_ONCE(daemon_port, info->snd_portid);
 	return answer_send(info, NULL, HEAD_BYTES, fill_version, CMIRROR_CMD_BIND);
 }

@@ -98,8 +98,6 @@ int cmk_log_devices_open(struct cmk_log *log, const char *name, unsigned int arg
 	}
 	if (!images && !ids && !logs)
 		return name ? copy_open(log, 0, dev, name) : 0;
-	if (cmk_daemon_version() < 2)
-		return refuse(log, "Log format 2 requires a newer cmirrord");
 	if (!name || !images || !ids || !logs)
 		return refuse(log, "Log format 2 requires a disk log, images=, ids= and logs=");
 	if (value_of("layout=", argc, argv))

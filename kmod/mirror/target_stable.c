@@ -21,7 +21,7 @@ static bool must_wait(const struct target_io *io)
 	       !(log->data_legs & ~cmk_writable(log)) &&
 	       hweight32(log->states.readable & log->data_legs) > 1 && !log->states.keep_marks &&
 	       (log->state == CMIRROR_RUNNING || dm_noflush_suspending(io->target->ti)) &&
-	       cmk_daemon_version() >= 3 && get_jiffies_64() >= io->target->no_wait_until;
+	       time_after_eq64(get_jiffies_64(), io->target->no_wait_until);
 }
 
 /* Under log->lock. */

@@ -31,8 +31,8 @@
 #define CMIRROR_FAMILY_VERSION	1
 
 /* What this header describes. Both sides name a range, the highest common one is spoken. */
-#define CMIRROR_VERSION_MIN	1
-#define CMIRROR_VERSION		3	/* 2 adds BALANCE, WATCH and LEGS; 3 adds ASK_REGION */
+#define CMIRROR_VERSION_MIN	3
+#define CMIRROR_VERSION		3
 
 #define CMIRROR_UUID_BYTES	129	/* with the NUL */
 #define CMIRROR_ARGS_BYTES	256	/* with the NUL */
@@ -73,7 +73,7 @@
  * @CMIRROR_CMD_MODE: LUID, MODE, OOS_DURABLE (0 or 1: every out-of-sync bit that was set here is
  *	durable in the log's bitmap). 1 is taken as 0 while there are regions in FAILED: their bits
  *	were set by the kernel; to be said again after the last FAILED_DONE.
- *	From version 2, optionally BALANCE (0 or 1): regions that are in sync may be read from any
+ *	Optionally BALANCE (0 or 1): regions that are in sync may be read from any
  *	leg. It is 0 when left out, after a resume and when the socket closes.
  * @CMIRROR_CMD_MARKS: LUID, FIRST, BITS: bits that this node's slot has on disk, before START.
  *	-EBUSY once it runs.
