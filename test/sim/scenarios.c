@@ -333,7 +333,7 @@ static bool orphaned_copy(struct sim *s)
 static bool all_have_witnessed(const struct sim *s, uint32_t leg)
 {
 	for (const struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++)
-		if (nd->stored_witness.states.live & leg_bit(leg))
+		if (!nd->stored_witness.count || nd->stored_witness.states.live & leg_bit(leg))
 			return false;
 	return true;
 }
