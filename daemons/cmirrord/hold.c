@@ -26,7 +26,7 @@ struct hold {
 static int watch(struct hold *hold, int fd);
 static void holder_spoke(void *ctx, int fd, uint32_t events);
 static void holder_make(void *ctx, uint64_t now_ms);
-static void holder_made(void *ctx, int result, struct offside_failures failed);
+static void holder_made(void *ctx, int result);
 
 int hold_create(struct loop *loop, struct offside *off, const char *path, int fd,
 		struct hold **out)
@@ -100,12 +100,11 @@ static void holder_make(void *ctx, uint64_t now_ms)
 		loop_timer_set(hold->loop, &hold->timer, now_ms + RETRY_MS);
 }
 
-static void holder_made(void *ctx, int result, struct offside_failures failed)
+static void holder_made(void *ctx, int result)
 {
 	struct hold *hold = ctx;
 	int fd = -1, r = result;
 
-	(void)failed;
 	hold->job = 0;
 	if (!r)
 		r = holder_connect(hold->path, &fd);

@@ -28,11 +28,10 @@ static void do_kill_node(struct host *host, const struct cmn_effect *fx);
 static void do_journal(struct host *host, const struct cmn_effect *fx);
 static void do_notice(struct host *host, const struct cmn_effect *fx);
 
-static void pv_read_done(void *ctx, int result, struct offside_failures failed)
+static void pv_read_done(void *ctx, int result)
 {
 	struct pv_read *request = ctx;
 
-	(void)failed;
 	host_late(request->host,
 		  &(struct late){ .type = CMN_EV_PV_READ, .id = request->pv, .result = result });
 	request->host = NULL;
@@ -47,7 +46,7 @@ static void do_read_pv(struct host *host, uint32_t pv)
 		request++;
 	*request = (struct pv_read){ host, pv };
 	if (!offside_start(host->off, &job, pv_read_done, request))
-		pv_read_done(request, -EAGAIN, (struct offside_failures){ 0 });
+		pv_read_done(request, -EAGAIN);
 }
 
 void host_emit(void *ctx, const struct cmn_effect *fx)

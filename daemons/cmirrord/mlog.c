@@ -38,11 +38,13 @@ static void table_found(void *ctx);
 static void legs_known(void *ctx, bool known);
 static void legs_flushed(void *ctx, uint64_t id, int result);
 static void legs_failed(void *ctx, uint32_t legs);
+static void legs_lag(void *ctx, uint32_t legs);
 
 static const struct outside_callbacks outside_callbacks = {
 	.legs_known = legs_known,
 	.flushed = legs_flushed,
 	.legs_failed = legs_failed,
+	.legs_lag = legs_lag,
 	.found = table_found,
 };
 
@@ -546,6 +548,13 @@ static void legs_failed(void *ctx, uint32_t legs)
 
 	host_late(mlog->host,
 		  &(struct late){.type = CMN_EV_LEGS_FAILED, .mlog = mlog, .legs = legs});
+}
+
+static void legs_lag(void *ctx, uint32_t legs)
+{
+	struct mlog *mlog = ctx;
+
+	host_late(mlog->host, &(struct late){.type = CMN_EV_LEGS_LAG, .mlog = mlog, .legs = legs});
 }
 
 static void legs_flushed(void *ctx, uint64_t id, int result)

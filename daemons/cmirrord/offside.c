@@ -21,14 +21,13 @@
 #include "lib/device/pvdev.h"
 #include "lib/store/bdev.h"
 
-#define JOBS_MAX	(4 * CM_LOGS_MAX)	/* two per log, and some that nobody waits for */
+#define JOBS_MAX	(6 * CM_LOGS_MAX)	/* wake-ups, flushes, and forgotten jobs */
 #define JOBS_FD		0	/* in the process */
 #define CHANNEL_FD	1
 
 struct answer {
 	uint64_t id;
 	int64_t result;		/* leaves no padding to be sent */
-	struct offside_failures failed;
 };
 
 struct waiter {
@@ -44,17 +43,15 @@ struct offside {
 	struct waiter waiter[JOBS_MAX];
 };
 
-static const struct offside_failures no_failures;
-
 static void process_run(int fd, int channel, const char *holder_path) __attribute__((noreturn));
 static void fds_arrange(int fd, int channel);
 static void job_fork(const struct offside_job *job, const char *holder_path);
 static void holder_ready(void *ctx, int result);
-static void answer_send(int fd, const struct offside_job *job, int result,
-			struct offside_failures failed);
+static void answer_send(int fd, const struct offside_job *job, int result);
 static void answers_take(void *ctx, int fd, uint32_t events);
 static void process_died(struct offside *off);
-static int device_flush(const char *dev, bool *is_opened);
+static int job_run(const struct offside_job *job);
+static int device_flush(const char *dev);
 static int device_read(const char *dev);
 
 int offside_fork(int channel, const char *holder_path)
@@ -109,32 +106,28 @@ static void fds_arrange(int fd, int channel)
 
 static void job_fork(const struct offside_job *job, const char *holder_path)
 {
-	struct offside_failures failed = no_failures;
 	pid_t pid = fork();
-	int result;
 
 	if (pid < 0)
-		answer_send(JOBS_FD, job, -errno, no_failures);
+		answer_send(JOBS_FD, job, -errno);
 	if (pid)
 		return;
 	(void)signal(SIGPIPE, SIG_IGN);
 	if (job->op == OFFSIDE_HOLD && holder_path)
 		holder_become(holder_path, CHANNEL_FD, holder_ready, (void *)(uintptr_t)job);
 	close(CHANNEL_FD);
-	result = offside_run(job, &failed);
-	answer_send(JOBS_FD, job, result, failed);
+	answer_send(JOBS_FD, job, job_run(job));
 	_exit(0);
 }
 
 static void holder_ready(void *ctx, int result)
 {
-	answer_send(JOBS_FD, ctx, result, no_failures);
+	answer_send(JOBS_FD, ctx, result);
 }
 
-static void answer_send(int fd, const struct offside_job *job, int result,
-			struct offside_failures failed)
+static void answer_send(int fd, const struct offside_job *job, int result)
 {
-	struct answer answer = {.id = job->id, .result = result, .failed = failed};
+	struct answer answer = {.id = job->id, .result = result};
 
 	if (send(fd, &answer, sizeof(answer), MSG_NOSIGNAL) < 0) {
 		/* the daemon has ended: nobody waits */
@@ -149,44 +142,27 @@ static int label_read(uint32_t pv)
 	return !r && pv_number(uuid) != pv ? -ESTALE : r;
 }
 
-int offside_run(const struct offside_job *job, struct offside_failures *failed)
+static int job_run(const struct offside_job *job)
 {
-	int r, first = 0;
-	uint32_t i;
-
 	if (job->op == OFFSIDE_READ)
-		return device_read(job->dev[0]);
+		return device_read(job->dev);
 	if (job->op == OFFSIDE_READ_PV)
 		return label_read(job->pv);
-	if (job->op != OFFSIDE_FLUSH)
-		return -EOPNOTSUPP;
-	for (i = 0; i < job->dev_count && i < OFFSIDE_DEVS_MAX; i++) {
-		bool is_opened = false;
-
-		r = job->dev[i][0] ? device_flush(job->dev[i], &is_opened) : 0;
-		if (r && is_opened)
-			failed->unflushed |= 1u << i;
-		if (r && !first) {
-			first = r;
-			failed->first = i;
-		}
-	}
-	return first;
+	return job->op == OFFSIDE_FLUSH ? device_flush(job->dev) : -EOPNOTSUPP;
 }
 
 /*
  * fdatasync() of a block device is a flush of its cache, also through a descriptor opened for
  * reading only; and closing one opened for reading wakes no udev rule, as closing a writer's would.
  */
-static int device_flush(const char *dev, bool *is_opened)
+static int device_flush(const char *dev)
 {
 	int fd, r;
 
 	r = bdev_open(dev, O_RDONLY, &fd, NULL);
 	if (r)
-		return r;
-	*is_opened = true;
-	r = fdatasync(fd) ? -errno : 0;
+		return r == -EIO ? -ENXIO : r;
+	r = fdatasync(fd) ? -EIO : 0;
 	close(fd);
 	return r;
 }
@@ -290,7 +266,7 @@ static void answers_take(void *ctx, int fd, uint32_t events)
 	waiter = off->waiter[i];
 	off->waiter[i].id = 0;
 	if (waiter.done)
-		waiter.done(waiter.ctx, (int)answer.result, answer.failed);
+		waiter.done(waiter.ctx, (int)answer.result);
 }
 
 static void process_died(struct offside *off)
@@ -307,6 +283,6 @@ static void process_died(struct offside *off)
 		waiter = off->waiter[i];
 		off->waiter[i].id = 0;
 		if (waiter.id && waiter.done)
-			waiter.done(waiter.ctx, -EPIPE, no_failures);
+			waiter.done(waiter.ctx, -EPIPE);
 	}
 }

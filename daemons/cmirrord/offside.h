@@ -25,12 +25,11 @@
 #include "base/assert.h"
 #include "lib/daemon/loop.h"
 
-#define OFFSIDE_DEVS_MAX	16u
 #define OFFSIDE_DEV_BYTES	24u
 
 enum offside_op {
-	OFFSIDE_READ,		/* 512 bytes of the first device, O_DIRECT */
-	OFFSIDE_FLUSH,		/* every device: its write cache */
+	OFFSIDE_READ,		/* 512 bytes of the device, O_DIRECT */
+	OFFSIDE_FLUSH,		/* its write cache; only the device's own failure gives -EIO */
 	OFFSIDE_HOLD,		/* no device: a new holder; done when it listens */
 	OFFSIDE_READ_PV,	/* no device: the label of @pv */
 };
@@ -39,16 +38,10 @@ struct offside_job {
 	uint64_t id;			/* set by offside_start() */
 	uint32_t op;
 	uint32_t pv;			/* pv_number() */
-	uint32_t dev_count;
-	char dev[OFFSIDE_DEVS_MAX][OFFSIDE_DEV_BYTES];	/* "major:minor"; a flush skips "" */
+	char dev[OFFSIDE_DEV_BYTES];	/* "major:minor" */
 };
 
-struct offside_failures {
-	uint32_t first;		/* index of the first device that failed */
-	uint32_t unflushed;	/* mask of the devices that opened, but failed to flush */
-};
-
-typedef void offside_done_fn(void *ctx, int result, struct offside_failures failed);
+typedef void offside_done_fn(void *ctx, int result);
 
 struct offside;
 
@@ -71,8 +64,5 @@ uint64_t offside_start(struct offside *off, struct offside_job *job, offside_don
 		       void *ctx);
 /* Nobody waits for it any more; it goes on. */
 void offside_forget(struct offside *off, uint64_t id);
-
-/* What a job does, in the calling process (tests). */
-int offside_run(const struct offside_job *job, struct offside_failures *failed);
 
 #endif

@@ -40,6 +40,12 @@ struct outside_hub {
 	struct list all;
 };
 
+/* Each leg is flushed by a job of its own, which shows the leg that hangs. */
+struct leg_flush {
+	struct outside *out;
+	uint64_t job;
+};
+
 struct outside {
 	struct outside_hub *hub;
 	struct list link;
@@ -47,7 +53,7 @@ struct outside {
 	void *ctx;
 	char uuid[KABI_UUID_BYTES];
 	const char *log_dev;
-	uint64_t flush_job, wake_job;	/* of the offside process; 0 = none */
+	uint64_t wake_job;		/* of the offside process; 0 = none */
 
 	struct dmtab tab;		/* dev "" = not known */
 	bool legs_known, legs_are_told;	/* told: by clvmd */
@@ -59,6 +65,9 @@ struct outside {
 	uint64_t waiting[OUTSIDE_FLUSHES_MAX], running[OUTSIDE_FLUSHES_MAX];
 	uint32_t waiting_count, running_count;
 	uint32_t waiting_legs;
+	struct leg_flush leg_flush[DMTAB_LEGS_MAX];
+	uint32_t running_legs, failed_legs;
+	int flush_result;		/* the first error */
 	bool is_flush_outdated;		/* its devices are those of an earlier table */
 
 	bool wake_wanted, is_quiet;
@@ -70,10 +79,10 @@ static void find_next(struct outside_hub *hub);
 static void find_run(void *job);
 static void find_done(void *job);
 static void flush_start(struct outside *out);
-static void flush_done(void *ctx, int result, struct offside_failures failed);
-static void flush_ended(struct outside *out, int result);
+static void flush_done(void *ctx, int result);
+static void flush_ended(struct outside *out);
 static void wake_start(struct outside *out);
-static void wake_done(void *ctx, int result, struct offside_failures failed);
+static void wake_done(void *ctx, int result);
 static void legs_set_known(struct outside *out, bool known);
 
 /* ---- hub ---- */
@@ -157,7 +166,8 @@ int outside_create(struct outside_hub *hub, const char *uuid,
 
 void outside_destroy(struct outside *out)
 {
-	offside_forget(out->hub->off, out->flush_job);
+	for (uint32_t nr = 0; nr < DMTAB_LEGS_MAX; nr++)
+		offside_forget(out->hub->off, out->leg_flush[nr].job);
 	offside_forget(out->hub->off, out->wake_job);
 	list_del(&out->link);
 	free(out);
@@ -370,52 +380,74 @@ void outside_flush(struct outside *out, uint64_t id, uint32_t legs)
 	flush_start(out);
 }
 
+static void leg_flush_start(struct outside *out, uint32_t nr)
+{
+	struct offside_job job = {.op = OFFSIDE_FLUSH};
+	struct leg_flush *flush = &out->leg_flush[nr];
+
+	CM_STATIC_ASSERT(sizeof(job.dev) == sizeof(out->tab.leg[nr]));
+	memcpy(job.dev, out->tab.leg[nr], sizeof(job.dev));
+	flush->out = out;
+	flush->job = offside_start(out->hub->off, &job, flush_done, flush);
+	if (flush->job)
+		out->running_legs |= leg_bit(nr);
+	else
+		out->flush_result = -EAGAIN;
+}
+
 /* What was asked for before the flush starts is covered by it; what comes later is not. */
 static void flush_start(struct outside *out)
 {
-	struct offside_job job = {.op = OFFSIDE_FLUSH, .dev_count = out->tab.leg_count};
-
-	if (!out->waiting_count || out->flush_job)
+	if (!out->waiting_count || out->running_legs)
 		return;
-	CM_STATIC_ASSERT(sizeof(job.dev) == sizeof(out->tab.leg));
-	memcpy(job.dev, out->tab.leg, sizeof(job.dev));
-	for (uint32_t nr = 0; nr < job.dev_count && out->tab.has_leg_states; nr++)
-		if (!(out->waiting_legs & leg_bit(nr)))
-			job.dev[nr][0] = 0;
-	out->waiting_legs = 0;
 	out->is_flush_outdated = !out->legs_known;
 	memcpy(out->running, out->waiting, sizeof(out->running));
 	out->running_count = out->waiting_count;
-	out->waiting_count = 0;
-	out->flush_job = offside_start(out->hub->off, &job, flush_done, out);
-	if (!out->flush_job)
-		flush_ended(out, -EAGAIN);
+	out->waiting_count = out->failed_legs = 0;
+	out->flush_result = 0;
+	for (uint32_t nr = 0; nr < out->tab.leg_count; nr++)
+		if (out->tab.leg[nr][0] &&
+		    (!out->tab.has_leg_states || out->waiting_legs & leg_bit(nr)))
+			leg_flush_start(out, nr);
+	out->waiting_legs = 0;
+	if (!out->running_legs)
+		flush_ended(out);
 }
 
-static void flush_done(void *ctx, int result, struct offside_failures failed)
+static void flush_done(void *ctx, int result)
 {
-	struct outside *out = ctx;
+	struct leg_flush *flush = ctx;
+	struct outside *out = flush->out;
+	uint32_t nr = (uint32_t)(flush - out->leg_flush);
 
-	out->flush_job = 0;
+	flush->job = 0;
+	out->running_legs &= ~leg_bit(nr);
 	if (result)
 		lg_line(LG_WARN, out->uuid, "flush of leg %s failed: %s; dirty bits stay set",
-			failed.first < out->tab.leg_count ? out->tab.leg[failed.first] : "?",
-			cm_strerror(result));
-	if (out->tab.has_leg_states && failed.unflushed)
-		out->callbacks->legs_failed(out->ctx, failed.unflushed);
-	/* A device number of an earlier layout may belong to another device by now. */
-	if (out->tab.has_leg_states && out->is_flush_outdated)
-		result = -ENXIO;
-	flush_ended(out, result);
-	flush_start(out);
+			out->tab.leg[nr], cm_strerror(result));
+	if (result == -EIO)
+		out->failed_legs |= leg_bit(nr);
+	if (!out->flush_result)
+		out->flush_result = result;
+	if (!out->running_legs) {
+		flush_ended(out);
+		flush_start(out);
+	} else if (out->tab.has_leg_states) {
+		out->callbacks->legs_lag(out->ctx, out->running_legs | out->failed_legs);
+	}
 }
 
-static void flush_ended(struct outside *out, int result)
+static void flush_ended(struct outside *out)
 {
 	uint32_t i;
 
+	if (out->tab.has_leg_states && out->failed_legs)
+		out->callbacks->legs_failed(out->ctx, out->failed_legs);
+	/* A device number of an earlier layout may belong to another device by now. */
+	if (out->tab.has_leg_states && out->is_flush_outdated)
+		out->flush_result = -ENXIO;
 	for (i = 0; i < out->running_count; i++)
-		out->callbacks->flushed(out->ctx, out->running[i], result);
+		out->callbacks->flushed(out->ctx, out->running[i], out->flush_result);
 	out->running_count = 0;
 }
 
@@ -439,7 +471,7 @@ void outside_quiet(struct outside *out, bool quiet)
 
 static void wake_start(struct outside *out)
 {
-	struct offside_job job = {.op = OFFSIDE_READ, .dev_count = 1};
+	struct offside_job job = {.op = OFFSIDE_READ};
 
 	if (out->is_quiet)
 		return;		/* the device is about to go, or it is wanted when it stays */
@@ -450,17 +482,16 @@ static void wake_start(struct outside *out)
 	}
 	if (out->wake_job)
 		return;
-	memcpy(job.dev[0], out->tab.dev, sizeof(job.dev[0]));
+	memcpy(job.dev, out->tab.dev, sizeof(job.dev));
 	out->wake_job = offside_start(out->hub->off, &job, wake_done, out);
 	out->wake_wanted = !out->wake_job;	/* the tick tries again */
 	out->wake_ms = loop_now_ms(out->hub->loop) + WAKE_EVERY_MS;
 }
 
-static void wake_done(void *ctx, int result, struct offside_failures failed)
+static void wake_done(void *ctx, int result)
 {
 	struct outside *out = ctx;
 
-	(void)failed;
 	out->wake_job = 0;
 	if (result)
 		lg_line(LG_DBG, out->uuid, "read of %s to wake its mirror: %s", out->tab.dev,

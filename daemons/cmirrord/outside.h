@@ -33,6 +33,8 @@ struct outside_callbacks {
 	void (*flushed)(void *ctx, uint64_t id, int result);
 	/* Log format 2, before flushed(): the flush failed on these legs. */
 	void (*legs_failed)(void *ctx, uint32_t legs);
+	/* Likewise: a leg has answered, and these have failed or have not answered yet. */
+	void (*legs_lag)(void *ctx, uint32_t legs);
 	/* The table was found, so outside_name() may have changed. May be NULL. */
 	void (*found)(void *ctx);
 };

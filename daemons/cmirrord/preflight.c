@@ -46,7 +46,7 @@ static int now_check(struct host *host, const char *uuid, const struct kabi_ctr 
 static int device_start(struct host *host, struct ctl_conn *conn, const struct ctl_req *req,
 			const struct kabi_ctr *ctr);
 static void probe_start(struct preflight *pre);
-static void probe_done(void *ctx, int result, struct offside_failures failed);
+static void probe_done(void *ctx, int result);
 static void preflights_advance(void *ctx, uint64_t now_ms);
 static void preflight_end(struct preflight *pre);
 static void device_run(void *job);
@@ -252,14 +252,14 @@ static void probe_start(struct preflight *pre)
 {
 	pre->late_ms = loop_now_ms(pre->host->loop) + ANSWER_MS;
 	for_each_leg(nr, log_copies_of(&pre->check.ctr)) {
-		struct offside_job job = {.op = OFFSIDE_READ, .dev_count = 1};
+		struct offside_job job = {.op = OFFSIDE_READ};
 		struct probe *probe = &pre->probe[nr];
 		char name[KABI_DEV_MAX];
 
 		log_copy_name(&pre->check.ctr, nr, name);
-		if (strlen(name) >= sizeof(job.dev[0]))
+		if (strlen(name) >= sizeof(job.dev))
 			continue;
-		memcpy(job.dev[0], name, strlen(name) + 1);
+		memcpy(job.dev, name, strlen(name) + 1);
 		probe->pre = pre;
 		probe->job = offside_start(pre->host->off, &job, probe_done, probe);
 		if (probe->job)
@@ -268,13 +268,12 @@ static void probe_start(struct preflight *pre)
 }
 
 /* An error is told by the thread, in its words. */
-static void probe_done(void *ctx, int result, struct offside_failures failed)
+static void probe_done(void *ctx, int result)
 {
 	const struct probe *probe = ctx;
 	struct preflight *pre = probe->pre;
 
 	(void)result;
-	(void)failed;
 	pre->check.survey.unreadable &= ~leg_bit((uint32_t)(probe - pre->probe));
 	preflights_advance(pre->host, loop_now_ms(pre->host->loop));
 }

@@ -131,42 +131,54 @@ static bool zone_find(const struct target_leg *leg, struct sector_range block,
 	return !nr || (earliest <= latest && 2 * (latest - earliest) <= block.count);
 }
 
-/* Fills @block, and discards it in pieces of @unit sectors. */
+static blk_status_t block_discard(struct target *target, const struct target_leg *leg,
+				  struct sector_range block, u32 unit)
+{
+	struct sector_range piece = { block.start, unit };
+
+	for (; piece.start < block.start + block.count; piece.start += unit) {
+		blk_status_t status = cmk_leg_discard(leg, piece.start, unit);
+
+		if (status && !cmk_probe_refuses_discard(target, leg, piece, status))
+			return status;
+	}
+	return BLK_STS_OK;
+}
+
 static blk_status_t unit_try(struct target *target, const struct target_leg *leg,
-			     struct sector_range block, u32 unit)
+			     struct sector_range block, struct discard_zone *zone, bool *is_final)
 {
 	sector_t end = block.start + block.count;
-	struct sector_range piece = { block.start, unit };
 	blk_status_t status = cmk_marker_write(target, leg, block.start, end);
 
-	for (; !status && piece.start < end; piece.start += unit) {
-		status = cmk_leg_discard(leg, piece.start, unit);
-		if (status && cmk_probe_refuses_discard(target, leg, piece, status))
-			status = BLK_STS_OK;
+	/* A full array cannot take the test, and discards are what gives it room. */
+	if (status == BLK_STS_NOSPC ||
+	    (status && cmk_marker_write(target, leg, block.start, end) == status)) {
+		zone->effect = DISCARD_UNEVEN;
+		*is_final = true;
+		return BLK_STS_OK;
 	}
-	return status;
+	status = status ?: block_discard(target, leg, block, zone->unit);
+	if (status)
+		return status;
+	zone->effect = cmk_marker_check(target, leg, block.start, end);
+	*is_final = zone->effect == DISCARD_ZEROES || zone->effect == DISCARD_GARBLES;
+	return BLK_STS_OK;
 }
 
 /* Sets the zone's effect and unit. A device may keep or refuse small discards, and take others. */
 static blk_status_t unit_find(struct target *target, const struct target_leg *leg,
 			      struct sector_range block, struct discard_zone *zone)
 {
-	u32 least = max_t(u32, roundup_pow_of_two(granule_sect(leg)), block.count / BLOCK_UNITS_MAX);
+	u32 granule = roundup_pow_of_two(granule_sect(leg));
+	bool is_final;
 
-	for (zone->unit = min(least, block.count); ; zone->unit *= 2) {
-		blk_status_t status = unit_try(target, leg, block, zone->unit);
+	zone->unit = min(max(granule, block.count / BLOCK_UNITS_MAX), block.count);
+	for (;; zone->unit *= 2) {
+		blk_status_t status = unit_try(target, leg, block, zone, &is_final);
 
-		/* A full array cannot take the test, and discards are what gives it room. */
-		if (status == BLK_STS_NOSPC) {
-			zone->effect = DISCARD_UNEVEN;
-			return BLK_STS_OK;
-		}
-		if (status)
+		if (status || is_final || zone->unit == block.count)
 			return status;
-		zone->effect = cmk_marker_check(target, leg, block.start, block.start + block.count);
-		if (zone->effect == DISCARD_ZEROES || zone->effect == DISCARD_GARBLES ||
-		    zone->unit == block.count)
-			return BLK_STS_OK;
 	}
 }
 

@@ -26,12 +26,12 @@ static bool block_is_readable(struct target *target, const struct target_leg *le
 bool cmk_probe_refuses_discard(struct target *target, const struct target_leg *leg,
 			       struct sector_range range, blk_status_t status)
 {
-	if (status == BLK_STS_NOTSUPP || status == BLK_STS_TARGET)
+	if (status == BLK_STS_NOTSUPP || status == BLK_STS_TARGET || status == BLK_STS_NOSPC)
 		return true;
 	if (cmk_is_reservation_conflict(status) || leg_has_missed_writes(leg))
 		return false;
 	return block_is_readable(target, leg, range.start) && !blkdev_issue_flush(leg->dev->bdev) &&
-	       cmk_leg_discard(leg, range.start, range.count) != BLK_STS_OK;
+	       cmk_leg_discard(leg, range.start, range.count) == status;
 }
 
 static bool luns_respond(struct target *target, const struct target_leg *leg)

@@ -74,6 +74,14 @@ void cml_leave_start(struct cml *log)
 	log->leave.flush_id = cml_flush_legs(log);
 }
 
+void cml_leave_flushed(struct cml *log, bool is_flushed)
+{
+	log->leave.is_flushed = is_flushed;
+	log->leave.flush_id = 0;
+	log->leave.flush_took_ms = log->cmn->now_ms - log->leave.since_ms;
+	legs_tick_ask(log);	/* another node may have got the error */
+}
+
 static bool is_late(const struct cml *log, uint64_t ms)
 {
 	return log->cmn->now_ms >= log->leave.since_ms + ms;
@@ -116,6 +124,11 @@ static void left_marked_send(struct cml *log)
 
 static void flush_pump(struct cml *log)
 {
+	/* Nobody may hear how it ends, and its error may be the only one for a lost cache. */
+	if (log->leave.flush_id && log->legs.lagging && is_flush_late(log)) {
+		legs_error(log, log->legs.lagging, -ETIMEDOUT);
+		cml_leave_flushed(log, false);
+	}
 	if ((log->leave.flush_id || legs_tick_holds_leave(log)) && !is_flush_late(log))
 		return;
 	log->leave.flush_id = 0;

@@ -848,6 +848,7 @@ void cml_take_pump(struct cml *log);
 void cml_take_done(struct cml *log, struct cml_io *io, int result);
 void cml_disk_oos_deliver(struct cml *log, const struct wire_msg *msg);
 void cml_leave_start(struct cml *log);
+void cml_leave_flushed(struct cml *log, bool is_flushed);
 void cml_leave_pump(struct cml *log);
 void cml_export_done(struct cml *log, struct cml_io *io);
 

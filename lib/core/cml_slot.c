@@ -410,16 +410,14 @@ static void flush_failed(struct cml *log, uint64_t id, int result)
 void cml_legs_flushed(struct cml *log, uint64_t id, int result)
 {
 	legs_barrier_flushed(log, id);
+	log->legs.lagging = 0;
 	flush_failed(log, id, result);
 	if (log->batch_flushing && id == log->batch_flush_id) {
 		batch_end(log, !result);
 		return;
 	}
 	if (log->leave.step == CML_LEAVE_FLUSH && id == log->leave.flush_id) {
-		log->leave.is_flushed = !result;
-		log->leave.flush_id = 0;
-		log->leave.flush_took_ms = log->cmn->now_ms - log->leave.since_ms;
-		legs_tick_ask(log);	/* another node may have got the error */
+		cml_leave_flushed(log, !result);
 		return;
 	}
 	work_flushed(log, id, result);

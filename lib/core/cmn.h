@@ -250,6 +250,7 @@ enum cmn_ev_type {
 	CMN_EV_UNPIN,
 	/* I/O to @legs has failed here, with @result if known. The module reports by itself. */
 	CMN_EV_LEGS_FAILED,
+	CMN_EV_LEGS_LAG,	/* a flush has ended on some legs, but has not succeeded on @legs */
 	CMN_EV_LEG_DOMAINS,	/* @domains replaces those of cml_config */
 	/* Of the failed legs, exactly @legs work here, and those in the mask @id need a comparison
 	 * before they return. With a @drained_epoch, it holds only while cml_legs_status() shows

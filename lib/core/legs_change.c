@@ -267,6 +267,9 @@ void legs_event(struct cml *log, const struct cmn_event *ev)
 	case CMN_EV_LEGS_FAILED:
 		legs_error(log, ev->legs, ev->result);
 		break;
+	case CMN_EV_LEGS_LAG:
+		log->legs.lagging = ev->legs;
+		break;
 	case CMN_EV_LEG_DOMAINS:
 		log->legs.domains = *ev->domains;
 		break;

@@ -6,7 +6,7 @@
  * with dirty bits then reports its leg there (legs_missed.c). An idle mirror has nothing to lose.
  *
  * The error of a leg does not tell which of its PVs gave it, and the PVs of an array share its
- * cache. So a "place" is the number of a PV, or that of the failure domain of such a leg.
+ * cache. So a "place" is the number of a PV, or that of a failure domain.
  */
 #include "lib/core/cml_int.h"
 
@@ -15,14 +15,18 @@
 /* Returns the live data legs of @log in @place, and notes that all nodes learn of their error. */
 static uint32_t legs_note(struct cml *log, uint32_t place)
 {
-	uint32_t legs = 0;
+	uint32_t on_pv = 0, in_domain = 0, legs;
 
 	for_each_leg(nr, log->legs.set.images & legs_states(log)->live) {
-		if (log->legs.domains.pv[nr] != place && log->legs.domains.of[nr] != place)
-			continue;
-		log->legs.pv_quiet_until_ms[nr] = log->cmn->now_ms + REPEAT_MS;
-		legs |= leg_bit(nr);
+		if (log->legs.domains.pv[nr] == place)
+			on_pv |= leg_bit(nr);
+		if (log->legs.domains.of[nr] == place)
+			in_domain |= leg_bit(nr);
 	}
+	/* A domain with several legs does not say which of them to keep. */
+	legs = legs_are_several(in_domain) ? on_pv : on_pv | in_domain;
+	for_each_leg(nr, legs)
+		log->legs.pv_quiet_until_ms[nr] = log->cmn->now_ms + REPEAT_MS;
 	return legs;
 }
 
@@ -41,8 +45,10 @@ void pv_error_send(struct cmn *cmn, uint32_t place)
 
 void pv_error_of_leg(struct cml *log, uint32_t nr)
 {
-	if (log->cmn->now_ms >= log->legs.pv_quiet_until_ms[nr])
-		pv_error_send(log->cmn, log->legs.domains.of[nr]);
+	if (log->cmn->now_ms < log->legs.pv_quiet_until_ms[nr])
+		return;
+	pv_error_send(log->cmn, log->legs.domains.pv[nr]);
+	pv_error_send(log->cmn, log->legs.domains.of[nr]);
 }
 
 void pv_errors_pump(struct cml *log)

@@ -704,9 +704,12 @@ void sim_disk_node_gone(struct sim_node *nd, bool is_final);
 void sim_leg_write(struct sim_mirror *m, uint32_t leg, uint32_t block, uint64_t ver, bool is_copy,
 		   uint32_t bio);
 void sim_legs_node_gone(struct sim_node *nd, bool is_final);
-/* Start a flush; @done runs when it is finished, with @a, @b, and the node's @gen. */
-void sim_legs_flush_start(struct sim_node *nd, uint32_t legs, uint32_t gen, uint64_t a, uint64_t b,
-			  void (*done)(struct sim *, const struct sim_ev *));
+/*
+ * Start a flush; @done runs when it is finished, with @a, @b, and the node's @gen. Returns the legs
+ * that are seconds slower than the others.
+ */
+uint32_t sim_legs_flush_start(struct sim_node *nd, uint32_t legs, uint32_t gen, uint64_t a,
+			      uint64_t b, void (*done)(struct sim *, const struct sim_ev *));
 uint32_t sim_legs_flush_errors(const struct sim_ev *done);	/* the legs on which it failed */
 void sim_leg_cache_lose(struct sim *s, uint32_t leg);
 void sim_legs_power_loss(struct sim *s);

@@ -128,19 +128,33 @@ static void flush_failed(struct sim *s, const struct sim_ev *ev)
 	}
 }
 
+static void flush_lags(struct sim *s, const struct sim_ev *ev)
+{
+	struct sim_node *nd = &s->node[ev->node];
+
+	if (nd->has_daemon && nd->daemon_gen == ev->gen && nd->log && nd->log_gen == ev->b)
+		host_legs_event(nd, CMN_EV_LEGS_LAG, (uint32_t)ev->a);
+}
+
 static void flush_legs(struct sim_node *nd, uint32_t legs, uint64_t id)
 {
 	struct sim_ev *ev;
 
 	sim_trace(nd->s, nd, "flushes the legs (%llu)", (unsigned long long)id);
 	if (!sim_rare(nd->s, 8)) {
-		sim_legs_flush_start(nd, legs, nd->daemon_gen, id, nd->log_gen, flushed);
-		return;
+		uint32_t slow = sim_legs_flush_start(nd, legs, nd->daemon_gen, id, nd->log_gen,
+						     flushed);
+
+		if (!slow || !cml_has_legs(nd->log))
+			return;
+		ev = sim_after(nd->s, 30 * US_MS, flush_lags);
+		ev->a = slow;
+	} else {
+		ev = sim_after(nd->s, sim_between(nd->s, 1, 3000) * US_MS, flush_failed);
+		ev->a = id;
 	}
-	ev = sim_after(nd->s, sim_between(nd->s, 1, 3000) * US_MS, flush_failed);
 	ev->node = nd->nr;
 	ev->gen = nd->daemon_gen;
-	ev->a = id;
 	ev->b = nd->log_gen;
 }
 

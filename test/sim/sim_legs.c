@@ -205,8 +205,8 @@ uint32_t sim_legs_flush_errors(const struct sim_ev *done)
 	return snap->errors;
 }
 
-void sim_legs_flush_start(struct sim_node *nd, uint32_t legs, uint32_t gen, uint64_t a, uint64_t b,
-			  void (*done)(struct sim *, const struct sim_ev *))
+uint32_t sim_legs_flush_start(struct sim_node *nd, uint32_t legs, uint32_t gen, uint64_t a,
+			      uint64_t b, void (*done)(struct sim *, const struct sim_ev *))
 {
 	struct sim *s = nd->s;
 	struct snap *snap = calloc(1, sizeof(*snap));
@@ -237,6 +237,9 @@ void sim_legs_flush_start(struct sim_node *nd, uint32_t legs, uint32_t gen, uint
 	ev->b = b;
 	ev->p = snap;
 	ev->p_bytes = sizeof(*snap);
+	if (delay < US_S || !legs_are_several(snap->legs))
+		return 0;
+	return owed ? owed : leg_bit(leg_next(snap->legs, 0));
 }
 
 /* Each block holds what was durable, or what was in the cache: both happen. */

@@ -26,7 +26,7 @@ static const char other_pv[] =
 static const char array_answers[] =
 	PLACED "ksays 2 2 ...\n"
 	IS("disk 2", "2 send LEG_REPORT")
-	IS("disk 2", "2 send PV_TESTED");
+	IS("disk 2", "2 send PV_TESTED\n> 2 send PV_TESTED");
 
 static const char path_lost[] =
 	PLACED "cut 2 2\nksays 2 2 ...\n"
@@ -36,7 +36,8 @@ static const char path_lost[] =
 #define PV_IS_READ(cut) \
 	"logapart\n" PLACED "cut 2 " #cut "\nerror 2 4 ...\ndeliver ...\npvread 2 ...\n"
 
-static const char pv_answers[] = PV_IS_READ(0) IS("deliver\nwait 1", "2 send PV_TESTED");
+static const char pv_answers[] =
+	PV_IS_READ(0) IS("deliver\nwait 1", "2 send PV_TESTED\n> 2 send PV_TESTED");
 static const char pv_is_away[] = PV_IS_READ(4) "deliver\nwait 1\n";
 
 static const char no_leg_can_fail[] =
@@ -75,6 +76,18 @@ static const char slow_flush[] =
 	LEAVING "mark 1 5 ...\nhang 1\nflow ...\n" DO("presuspend 2")
 	"postsuspend 2 ...\nwait 4000 ...\n" DO("flushed 2") DO("wait 2000") DO("land 1")
 	IS("show 1", "slot0 5\n> oos");
+
+/* The first leg's array restarts, and would give its error to this flush. */
+#define LEAVE_FLUSH LEAVING DO("presuspend 2") "postsuspend 2 ...\n"
+
+static const char flush_hangs_on_source[] =
+	LEAVE_FLUSH "lag 2 1 ...\nwait 4000 ...\ndeliver ...\n" IS("states 1", "current current")
+	"wait 1000 ...\n" DO("wait 1000") DO("wait 5000")
+	IS("states 1", "failed current, missed 1, waits for 1, needs a table");
+
+static const char flush_hangs_on_all[] =
+	LEAVE_FLUSH "wait 5000 ...\n" DO("wait 1000") DO("wait 5000")
+	IS("states 1", "current current");
 
 /* A second later, node 1 sends a TICK for its own dirty bit. */
 #define BEFORE_TICK \
@@ -116,6 +129,8 @@ int main(void)
 	trace_play("also while a log copy has failed", log_copy_away);
 	trace_play("or fails meanwhile", log_copy_fails_in_tick);
 	trace_play("its own flush does not shorten that wait", slow_flush);
+	trace_play("a leg that does not answer that flush fails", flush_hangs_on_source);
+	trace_play("unless no leg answers", flush_hangs_on_all);
 	trace_play("a TICK from before its flush does not serve it", tick_before_flush);
 	trace_play("nor does one during the flush", tick_during_flush);
 	trace_play("a witnessed failure outlives a crash before its commit", crash_before_commit);

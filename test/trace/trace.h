@@ -59,7 +59,7 @@
  * After "logapart" too, B is only a log copy, and the second data leg has the mask 4 and no log.
  *
  *	cut N LEGS		N's requests to these log copies fail
- *	error reach offline online N LEGS	the events of these names
+ *	error lag reach offline online N LEGS	the events of these names
  *	reach N LEGS COMPARE	and these need a comparison
  *	compared N FROM TO	regions of leg B, of which the first differs
  *	pin N [1 [FORCE]]	with 1, all witnesses answer; later tables get the layout given

@@ -30,7 +30,7 @@ void trace_legs_table(const struct trace_node *n, struct kabi_ctr *ctr)
 	ctr->legs = (struct kabi_legs){ .set = *legs_of(n->t), .layout = status.layout };
 }
 
-static const struct leg_domains placement = { .of = { 50, 70, 110 }, .pv = { 5, 7, 11 } };
+static const struct leg_domains placement = { .of = { 50, 70, 70 }, .pv = { 5, 7, 11 } };
 
 static void pv_read_complete(struct trace_node *n)
 {
@@ -168,6 +168,8 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 		compared(n, first, second);
 	else if (!strcmp(cmd, "error"))
 		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_FAILED, .legs = first });
+	else if (!strcmp(cmd, "lag"))
+		step(n, (struct cmn_event){ .type = CMN_EV_LEGS_LAG, .legs = first });
 	else if (!strcmp(cmd, "offline"))
 		offline(n, first);
 	else if (!strcmp(cmd, "online"))

@@ -14,16 +14,14 @@
 struct seen {
 	unsigned int count;
 	int result;
-	uint32_t failed;
 };
 
-static void job_done(void *ctx, int result, struct offside_failures failed)
+static void job_done(void *ctx, int result)
 {
 	struct seen *seen = ctx;
 
 	seen->count++;
 	seen->result = result;
-	seen->failed = failed.first;
 }
 
 static void wait_for(struct loop *loop, const struct seen *seen, unsigned int count)
@@ -36,24 +34,21 @@ static void wait_for(struct loop *loop, const struct seen *seen, unsigned int co
 
 static void test_jobs(struct loop *loop, struct offside *off, const char *path)
 {
-	struct offside_job job = {.op = OFFSIDE_READ, .dev_count = 1};
+	struct offside_job job = {.op = OFFSIDE_READ};
 	struct seen seen = {.count = 0}, gone = {.count = 0};
 	uint64_t id;
 
-	snprintf(job.dev[0], sizeof(job.dev[0]), "%s", path);
+	snprintf(job.dev, sizeof(job.dev), "%s", path);
 	OK(offside_start(off, &job, job_done, &seen) > 0, "a read");
 	wait_for(loop, &seen, 1);
 	IS_U64(seen.count, 1, "ends");
 	IS_INT(seen.result, 0, "well");
 
 	job.op = OFFSIDE_FLUSH;
-	job.dev_count = 3;
-	snprintf(job.dev[1], sizeof(job.dev[1]), "/nonexistent");
-	snprintf(job.dev[2], sizeof(job.dev[2]), "/dev/null");
-	OK(offside_start(off, &job, job_done, &seen) > 0, "a flush of three, two of them bad");
+	snprintf(job.dev, sizeof(job.dev), "/nonexistent");
+	OK(offside_start(off, &job, job_done, &seen) > 0, "the flush of an absent device");
 	wait_for(loop, &seen, 2);
-	IS_INT(seen.result, -ENODEV, "the first error");
-	IS_U64(seen.failed, 1, "and whose it is");
+	IS_INT(seen.result, -ENODEV, "fails, and not as the device's own error");
 
 	id = offside_start(off, &job, job_done, &gone);
 	offside_forget(off, id);
@@ -65,13 +60,13 @@ static void test_jobs(struct loop *loop, struct offside *off, const char *path)
 
 static void test_death(struct loop *loop, struct offside *off, int fd)
 {
-	struct offside_job job = {.op = OFFSIDE_READ, .dev_count = 1};
+	struct offside_job job = {.op = OFFSIDE_READ};
 	struct seen seen = {.count = 0};
 	unsigned int i;
 
 	/* What the process does when it is not spoken to in its own tongue: it ends. */
 	OK(send(fd, "x", 1, 0) == 1, "the process ends");
-	snprintf(job.dev[0], sizeof(job.dev[0]), "/nonexistent");
+	snprintf(job.dev, sizeof(job.dev), "/nonexistent");
 	/* One of these may still be taken: by the process, or by the socket of one that has died.
 	 * */
 	for (i = 0; i < 100 && offside_start(off, &job, job_done, &seen); i++)
