@@ -1,10 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A disk dies when a change is committed, and nobody types anything: the parked mirror is repaired
-# by policy. Not of its first leg, which no repair has given up, and may be the only good one.
+# A disk dies when a change is committed, and nobody types anything. A mirror that waits is
+# repaired by policy. With a core log, the first leg stays unless a repair has given it up, because
+# it may be the only good one. A mirror that has resumed keeps its failed leg, and says so.
 # long
 # subjects: arrays changes repair
-# rig: trio --disks 4 --script-time 3000
+# rig: trio --disks 4 --module all --script-time 3000
 . "$RIG_SRC/test/shell/lib/lost.sh"
 
 status_says() { on_all cmirrorctl status | has -E "$1"; }
@@ -16,24 +17,41 @@ by_policy() { # by_policy COMMAND...: until it succeeds
 	wait_for 150 "a repair by policy" "$@"
 }
 
-lost_repair() {
-	by_policy more_repairs "$(repairs)"
+is_repaired() {
+	by_policy more_repairs "$1"
 	[ "$(data_has segtype)" != mirror ] || status_says 'vg/data: repaired'
 }
-lost_table committed '-m1: '{2,3}' lvextend -L+4M' '-m1: 3 lvconvert -b -m2' \
-	'-asy: 2 lvconvert -b -m1'
-
-lost_repair() {
+first_leg_stays() {
 	by_policy status_says 'vg/data: not repaired: .*the others may lack data'
 	[ "$(data_has stripes)" = 2 ] || die "the first leg is gone"
 	on 2 lvconvert -f --repair vg/data
 }
-mirror data 24M
-lost_in committed 1 lvextend -L+4M vg/data
+failed_leg_stays() {
+	wait_for 60 "the stale mark" is_marked_stale
+	fails on 1 cmirrorctl health
+	[ "$(repairs)" = "$1" ] || die "a mirror that runs was repaired unasked"
+	on 2 lvconvert -f --repair vg/data
+}
+lost_repair() { # lost_repair resumes|waits PART
+	case $1,$2 in
+	resumes,*) failed_leg_stays "$repair_count" ;;
+	waits,1) first_leg_stays ;;
+	*) is_repaired "$repair_count" ;;
+	esac
+	repair_count=$(repairs)
+}
+
+repair_count=$(repairs)
+lost_table committed \
+	'-m1: resumes '{1,2}' lvextend -L+4M' \
+	'-m1: resumes 3 lvconvert -b -m2' \
+	'-asy: resumes 2 lvconvert -b -m1' \
+	'-m1 --mirrorlog disk: waits 3 lvextend -L+4M' \
+	'-m1 --mirrorlog core: waits '{1,2}' lvextend -L+4M'
 
 echo "given up, and then back for node 3 alone, which writes to it and leaves"
 monitoring 0 # until node 3 has left: an earlier repair would be allowed
-mirror data 24M
+mirror data 24M --mirrorlog core
 wait_sync vg/data
 disk=$(first_pv 1 vg/data) table=$(part_table data_mimage_0)
 on_all "mv $disk /dev/.lost"

@@ -75,6 +75,16 @@ part_fails() {
 
 part_sectors() { part_table "$1" | awk '{ n += $2 } END { print n }'; }
 
+# parts_beside NUMBER: the sub-LVs that share a disk with that part of vg/data, which is counted
+# from 1 over the legs and then a single log. Takes no lock, so it works within a change.
+parts_beside() {
+	local lvs='lvm.plain lvs -a --nolocking --noheadings' node part disk
+	node=$(first_node)
+	part=$(on "$node" "$lvs -o devices,mirror_log vg/data" | grep -oE 'data_\w+' | sed -n "$1p")
+	disk=$(on "$node" "$lvs -o devices vg/$part" | grep -om1 '/dev/ubd.')
+	on "$node" "$lvs -o lv_name,devices vg" | grep "$disk(" | grep -oE 'data_m\w+' | sort -u
+}
+
 # disk_dies PART...: these lie on one disk, which no node can read or write any more, and which lvm
 # does not find. For all nodes at once, as real ones do: writers wait until the last has lost it.
 # Else a node writes alone to it what others have out of sync, and nobody may repair that.

@@ -1,24 +1,26 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A disk dies for good in the middle of a change that is no repair. `lvconvert --repair` is all that
-# it takes: no writer sees an error, and nothing is lost. Sourced first.
+# A disk dies for good in the middle of a change that is no repair. No writer sees an error, and
+# nothing is lost. A mirror that still has a current leg and a disk log resumes without the disk.
+# Any other waits for `lvconvert --repair`. Sourced first.
 . "$RIG_SRC/test/shell/lib/table.sh"
-log_format 1 # with format 2 the mirror resumes without the disk
 
 holders() { on_each "$2" "pkill -$1 -f '^clvmd --worker change'"; }
 committer() { on 1 "pkill -$1 -f '^clvmd --worker commit'"; }
 seqno() { on 1 lvm.plain vgs --nolocking --noheadings -o vg_seqno vg; }
 has_committed() { [ "$(seqno)" -gt "$1" ]; }
 
-# The disk of PART, which need not have a device yet, nor the VG be free: 1, 2, ... the legs, then
-# the log.
+# part_dies NUMBER: as for parts_beside. Its sub-LVs need not have devices yet.
 part_dies() {
-	local lvs='lvm.plain lvs -a --nolocking --noheadings' part disk
-	part=$(on 1 "$lvs -o devices,mirror_log vg/data" | grep -oE 'data_\w+' | sed -n "$1p")
-	disk=$(on 1 "$lvs -o devices vg/$part" | grep -om1 '/dev/ubd.')
+	local parts part disk
+	parts=$(parts_beside "$1")
+	disk=$(on 1 "lvm.plain lvs -a --nolocking --noheadings -o devices vg/${parts%%$'\n'*}" |
+		grep -om1 '/dev/ubd.')
 	on 1 "dd if=/dev/zero of=$disk bs=4k count=1 oflag=direct conv=notrunc status=none"
-	[ -z "$(get_table 2 "vg/$part")" ] ||
-		part_is "1 2 3" "$part" "0 $(part_sectors "$part") error"
+	for part in $parts; do
+		[ -z "$(get_table 2 "vg/$part")" ] ||
+			part_is "1 2 3" "$part" "0 $(part_sectors "$part") error"
+	done
 }
 
 # lost_when_PHASE PART COMMAND...: the job `change` is left to end.
@@ -48,15 +50,16 @@ lost_when_committed() {
 
 lost_repair() { on 2 lvconvert -f --repair vg/data; }
 
-# lost_in PHASE PART COMMAND...: of vg/data, which is removed afterwards.
+# lost_in PHASE resumes|waits PART COMMAND...: of vg/data, which is removed afterwards.
 lost_in() {
-	echo "part $2 dies, $1: ${*:3}"
+	echo "part $3 dies, $1: ${*:4}"
 	[ "$(data_has segtype)" != mirror ] || wait_sync vg/data
 	writers_start /dev/vg/data 600 2048 100
 	sleep 1
-	"lost_when_$1" "${@:2}"
+	"lost_when_$1" "${@:3}"
 	bg_wait change 60 || :
-	lost_repair
+	[ "$2" = waits ] || { load_continues; check_tables vg/data; }
+	lost_repair "$2" "$3"
 	writers_stop /dev/vg/data
 	check_tables vg/data
 	on 1 vgreduce --removemissing vg
@@ -66,10 +69,11 @@ lost_in() {
 	aux_vg_clean
 }
 
-# lost_table PHASE "LVCREATE OPTIONS: PART COMMAND"...: each cell on a new LV. CM_KILLS: a sample.
+# lost_table PHASE "LVCREATE OPTIONS: resumes|waits PART COMMAND"...: each cell on a new LV.
+# CM_CELLS: only those that match this pattern. CM_KILLS: a sample.
 lost_table() {
 	local cells options words
-	cells=$(printf '%s\n' "${@:2}" | sample_kills)
+	cells=$(printf '%s\n' "${@:2}" | grep -E -e "${CM_CELLS-}" | sample_kills)
 	while IFS=: read -r -u 7 options words; do
 		on 1 "lvcreate -y $options -L 24M -n data vg"
 		[[ $options == -m* ]] || on_all lvchange -asy vg/data

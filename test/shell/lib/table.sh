@@ -5,7 +5,7 @@
 #
 # A script has `change_command`, which prints the command. It may have `change_from`, which gives
 # the mirror the shape that the command is for, whatever came of the last one; and `table_lost`, the
-# part whose disk dies first: 1 and 2 are the legs, 3 is the log.
+# part whose disk dies first: 1 and 2 are the legs with their log copies, 3 is a single log.
 # CM_VICTIMS and CM_PHASES (PHASE:MS, atphase.c): these only. CM_KILLS: only that many cells of the
 # table, chosen by CM_SEED.
 . "$RIG_SRC/test/shell/lib/aux.sh"
@@ -29,14 +29,16 @@ log_is() {
 	disk, | core,?*) insist lvconvert --mirrorlog "$1" vg/data ;;
 	esac
 }
+log_is_mirrored() {
+	[ -n "$(data_has mirror_log)" ] && [ "$(get_lv 1 vg/data_mlog segtype)" = mirror ] ||
+		insist lvconvert --mirrorlog mirrored vg/data
+}
 
 # Before anybody types anything.
 has_settled() {
 	local lv=vg/data
 	[ -n "$(data_has lv_name)" ] || lv=vg/other
-	# Without its first leg it waits for the next repair.
-	[ "$table_lost,$(data_has lv_health_status)" = 1,partial ] ||
-		! on_all dmsetup info -c --noheadings -o suspended | has Suspended || return 1
+	! on_all dmsetup info -c --noheadings -o suspended | has Suspended || return 1
 	check_tables $lv && check_swept
 }
 
@@ -49,23 +51,31 @@ mirror_back() {
 # The automatic repair may finish first, also between two attempts.
 repair_if_partial() { [ "$(data_has lv_health_status)" != partial ] || on "$(first_node)" "$@"; }
 
-# Writers wait until a repair has come through. No --force: nothing is left on that disk.
+is_marked_stale() { data_has lv_tags | has cmirror_stale; }
+
+# The commit of a stale mark must not pass for that of the repair.
+disk_lose() {
+	local parts
+	mapfile -t parts < <(parts_beside "$table_lost")
+	disk_dies "${parts[@]}"
+	[ "$table_lost" = 3 ] || wait_for 60 "the stale mark" is_marked_stale
+}
+
+# Writers wait for a repair only without their log. No --force: nothing is left on that disk.
 disk_replace() { # disk_replace LOST_AT_MS COMMAND...
+	[ "$table_lost" = 3 ] || load_continues
 	wait_for 60 "${*:2}" repair_if_partial "${@:2}"
-	fencing_ms=$(($(now_ms) - $1))
+	[ "$table_lost" != 3 ] || fencing_ms=$(($(now_ms) - $1))
 	insist vgreduce --removemissing vg
 	disks_renew
 }
 
 fault_table_cell() { # fault_table_cell VICTIM PHASE MS
-	local command part start_ms
+	local command start_ms
 	read -ra command <<< "$(change_command)"
 	echo "$1 dies, $2 and $3 ms: ${command[*]}"
-	if [ -n "$table_lost" ]; then
-		part=$(data_has devices,mirror_log | grep -oE 'data_\w+' | sed -n "${table_lost}p")
-		start_ms=$(now_ms)
-		disk_dies "$part"
-	fi
+	start_ms=$(now_ms)
+	[ -z "$table_lost" ] || disk_lose
 	fault_change_killed "$@" "${command[@]}"
 	wait_for 60 "the change to settle" has_settled
 	[ -z "$table_lost" ] || disk_replace "$start_ms" "${command[@]}"
@@ -96,7 +106,6 @@ change_table() {
 	cells=$(table_cells | sample_kills)
 	episode_before=1 episode_after=0
 	episode_unaided=1
-	[ -z "$table_lost" ] || log_format 1 # 825-killed-repair has format 2
 	mirror data 40M
 	wait_sync vg/data
 	for cell in $cells; do
