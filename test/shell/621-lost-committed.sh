@@ -13,5 +13,6 @@ lost_table committed \
 	'-m2: resumes 1 lvconvert -R1m' \
 	'-m2: waits 1 lvconvert --mirrorlog core' \
 	'-m2 --mirrorlog core: '{'resumes 1','waits 4'}' lvconvert --mirrorlog disk' \
+	'-m1 --mirrorlog '{core,disk}': resumes '{1,2}' lvconvert --mirrorlog mirrored' \
 	'-m1: resumes 2 lvchange -r 2048' \
 	'-asy: resumes 2 lvconvert -b -m1'

@@ -450,6 +450,7 @@ static int tables_resume(struct act *act, struct cm_errmsg *err)
 	}
 	r = act_reshape(act, format, change.client, err);
 	pin.missing = act_missing_legs(act);
+	pin.is_log_new = strcmp(change.before.log_uuid, act->mir->log_uuid) != 0;
 	if (!r)
 		r = pin_prepare_resume(&pin, err);
 	if (!r)

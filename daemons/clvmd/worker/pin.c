@@ -51,6 +51,8 @@ static int pin_ask(struct pin *pin, struct legs_report *report, struct cm_errmsg
 	};
 	int r;
 
+	/* That no node has a record may mean lost witness files, but not for so new a log. */
+	request.witnesses.is_blank &= !pin->is_log_new;
 	/* A node that used a missing leg when it was asked may have continued on that leg alone. */
 	if (pin->testimony.in_use & pin->missing) {
 		request.witnesses.is_complete = false;

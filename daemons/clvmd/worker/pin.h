@@ -22,6 +22,7 @@ struct pin {
 	uint32_t suspects;		/* legs to read before a table uses them */
 	uint32_t force;			/* the leg that the administrator declares current */
 	bool waives_witnesses;		/* or: start unless the legs are known to be stale */
+	bool is_log_new;		/* made by the change for which this node is suspended */
 	struct testimony testimony;	/* gathered again whenever a start depends on it */
 	enum leg_refusal refusal;	/* result */
 };

@@ -48,6 +48,14 @@ lost_when_committed() {
 	holders CONT "1 2 3"
 }
 
+# An automatic repair would let the writers continue too, but only after repair_delay.
+check_resumed() {
+	fails has 'stays suspended' "$RIG_DIR/log/bg-change"
+	load_continues
+	[ "$(data_has lv_health_status)" = partial ] || die "it has needed a repair"
+	check_tables vg/data
+}
+
 lost_repair() { on 2 lvconvert -f --repair vg/data; }
 
 # lost_in PHASE resumes|waits PART COMMAND...: of vg/data, which is removed afterwards.
@@ -58,7 +66,7 @@ lost_in() {
 	sleep 1
 	"lost_when_$1" "${@:3}"
 	bg_wait change 60 || :
-	[ "$2" = waits ] || { load_continues; check_tables vg/data; }
+	[ "$2" = waits ] || check_resumed
 	lost_repair "$2" "$3"
 	writers_stop /dev/vg/data
 	check_tables vg/data
