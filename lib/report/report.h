@@ -293,8 +293,7 @@ void report_free(struct report *report);
  * while it is active anywhere with this log, and only with the module.
  *
  * They return when all nodes have been told: 0; or with @err -ENOENT (not active here), -EINVAL,
- * -EAGAIN (stopped, or no quorum), CM_E_CLU_VERSION (a node has an older release), -EOPNOTSUPP (a
- * node runs it with the stock client), or as above.
+ * -EAGAIN (stopped, or no quorum), -EOPNOTSUPP (a node runs it with the stock client), or as above.
  */
 int report_pause(const struct report_ask *ask, const char *uuid, bool is_paused,
 		 struct cm_errmsg *err) CM_MUST_CHECK;

@@ -83,7 +83,7 @@ static void protocols_judge(struct judge *j)
 		if (its && its != ours)
 			judge_raise(j, FINDING_RELEASES_DIFFER,
 				    "cmirrord on %s runs %s release: protocol %u, here %u\nfinish "
-				    "the update; new features are off until then",
+				    "the upgrade on all nodes",
 				    object_get(peer, "name"), its < ours ? "an older" : "a newer",
 				    (unsigned int)its, (unsigned int)ours);
 	}

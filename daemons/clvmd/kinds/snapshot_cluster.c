@@ -99,7 +99,7 @@ int cluster_check_memory(const struct mir *mir, struct cm_errmsg *err)
 	return store_memory_check(bytes, store_memory_available_bytes(), err);
 }
 
-/* The server covers the whole origin, because an older module preserves all of it. */
+/* The server covers the whole origin, also for a snapshot that is smaller. */
 static int store_describe(const struct mir *mir, const struct mir_snapshot *snapshot,
 			  struct csnapd_store *store, struct cm_errmsg *err)
 {

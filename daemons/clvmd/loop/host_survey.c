@@ -164,14 +164,12 @@ static void on_line(void *ctx, char *line)
 /* All pieces are queued at once, so a request that finds the worker running precedes them all. */
 static void report_send(struct host *h, uint64_t took_ms)
 {
-	/* A node before 0.4.0 takes each "report" for fresh, and ignores other kinds. */
-	const char *kind = took_ms > REPORT_FRESH_MS ? "late-report" : "report";
 	const struct survey_text *own = &h->survey.own;
 
 	notice_send(h, "report-took", took_ms, "");
 	for (size_t at = 0; at < own->bytes; at += NOTICE_TEXT_BYTES)
-		notice_send(h, kind, at, own->text + at);
-	notice_send(h, kind, own->bytes, "");
+		notice_send(h, "report", at, own->text + at);
+	notice_send(h, "report", own->bytes, "");
 }
 
 static void worker_start(struct host *h);
@@ -240,7 +238,7 @@ static bool answer_receive(struct host *h, uint32_t from, const struct cvw_msg *
 	} else if (notice_is(msg, "report-took", &number, &text)) {
 		peer_get(h, from)->took_ms = number;
 	} else if (!notice_is(msg, "report", &number, &text) &&
-		   !notice_is(msg, "late-report", &number, &text)) {
+		   !notice_is(msg, "late-report", &number, &text)) {	/* of 0.4.0 */
 		return false;
 	} else if (is_other) {
 		peer_report_piece(peer_get(h, from), number, text, round_ms, now_ms);
