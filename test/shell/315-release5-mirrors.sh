@@ -1,4 +1,5 @@
 #!/bin/bash
+#!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # 315-release-mirrors.sh with the fifth release.
 # long

@@ -1,4 +1,5 @@
 #!/bin/bash
+#!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Rescue reads what the fifth release has left on each array in a power cut.
 # long

@@ -1,3 +1,4 @@
+#!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # All nodes of the fifth release lose power while an array is offline. The current build keeps their
 # deadline and the offline array, mirrors the snapshot that awaits that array, and rolls back their

@@ -1,3 +1,4 @@
+#!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Node 1 runs the current build and node 2 the previous release. Each gives the commands that need
 # the other node, under verified writes and with a deadline. An array then fails and returns.
