@@ -535,6 +535,17 @@ static void offered_paths(void)
 	STARTS(MAP_QUEUEING, 40, "6", "but not if that path has failed again");
 }
 
+static void unsynced_stop(void)
+{
+	begin(2);
+	mirror[1].log.is_copied = false;
+	mirror[1].synced_ms = NEVER;
+	volume_set_phase(mirror, 0);
+	run_until(2);
+	volume_set_phase(&mirror[1], 0);
+	STARTS(METADATA, 10, "0.2 2.2", "without the usual gap if a mirror stops out of sync");
+}
+
 static void inactive_logs(void)
 {
 	struct model_vg *vg;
@@ -894,6 +905,7 @@ void traces_run(void)
 	local_stores();
 	maps();
 	offered_paths();
+	unsynced_stop();
 	inactive_logs();
 	shared_vgs();
 	purge();

@@ -285,6 +285,36 @@ static void test_volumes(void)
 	shows("mirrors", "[]");
 }
 
+static void test_provisional(void)
+{
+	cluster(1);
+	OK(!overview_is_provisional(answers), "good health is final");
+	EACH_NODE(n)
+		deactivate(n);
+	set(0, "mirrors.0", "{'unfinished':true, 'core_log':true}");
+	verdict("warning inactive-unsynced log-at-risk", "a mirror whose command has died");
+	OK(!overview_is_provisional(answers), "which is final");
+	set(0, "vgs.V", "{'is_outdated':true}");
+	OK(overview_is_provisional(answers), "unless the VG has changed since");
+	set(2, "", "{'creating':{'1':1}}");
+	verdict("warning inactive-unsynced log-at-risk", "another creation is no excuse");
+	set(2, "", "{'creating':{'0':1}}");
+	verdict("ok", "its command still runs, on any node");
+
+	cluster(1);
+	set(2, "", "{'creating':{'0':1}}");
+	finding(0, "vg-unknown", "unknown", "");
+	verdict("unknown vg-unknown", "a VG has yet to be read");
+	shows("mirrors.0.health", "'in-sync'");
+	OK(overview_is_provisional(answers), "which is worth waiting for");
+	east_down();
+	OK(!overview_is_provisional(answers), "but not beside a critical problem");
+
+	cluster(1);
+	set(1, "vgs.V.pvs.A", "{'reach':'unknown'}");
+	OK(overview_is_provisional(answers), "so is a PV that has not answered");
+}
+
 static void test_hidden(void)
 {
 	static const char *const faults[] = { "unreadable", "unsynced" };
@@ -700,6 +730,7 @@ int main(void)
 	test_arrays();
 	test_nodes();
 	test_volumes();
+	test_provisional();
 	test_hidden();
 	test_missing_vgs();
 	test_unseen_pvs();

@@ -10,6 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/pidfile.h"
 
@@ -289,7 +290,9 @@ int cluster_view_get(json_t **view, struct cm_errmsg *err)
 int cluster_view_await(json_t **view, struct cm_errmsg *err)
 {
 	json_auto_t *answers = NULL;
-	int r = cluster_ask(&answers, err) ?: overview_ask_slow_nodes(CLVMD_SOCKET, &answers, err);
+	uint64_t start_ms = cm_clock_ms();
+	int r = cluster_ask(&answers, err) ?:
+		overview_settle(CLVMD_SOCKET, start_ms, &answers, err);
 
 	if (!r)
 		*view = overview_merge(answers, (uint64_t)time(NULL));

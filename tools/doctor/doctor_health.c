@@ -27,7 +27,7 @@ int look_health(FILE *out)
 	struct cm_errmsg err;
 
 	if (overview_ask(CLVMD_SOCKET, 0, &answers, &err) ||
-	    overview_ask_slow_nodes(CLVMD_SOCKET, &answers, &err) ||
+	    overview_settle(CLVMD_SOCKET, start_ms, &answers, &err) ||
 	    overview_ask_changed_vgs(CLVMD_SOCKET, start_ms, &answers, doubts, &err)) {
 		(void)fprintf(out, "%s\n", err.text);
 		return 1;

@@ -43,6 +43,7 @@ struct model_vg {
 	uint64_t stamps, stamps_ms;	/* a hash of the PVs' metadata, and when it changed */
 	uint64_t commit_ms;		/* when a probe last found another text on its PV */
 	uint64_t last_stop, last_unsynced_stop;	/* values of model->stops */
+	uint64_t read_stop;		/* last_stop when the metadata job began */
 	struct job search, metadata, marks, finish, witness, autostart;
 	bool has_leftovers;	/* of commands, for the finish job */
 	uint64_t cache_gains;	/* how often a PV has gained a write cache below running tables */

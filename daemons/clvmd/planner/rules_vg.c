@@ -132,7 +132,9 @@ static void search_plan(struct plan *plan, struct model_vg *vg, const struct pv_
 
 static void metadata_plan(struct plan *plan, struct model_vg *vg, const struct pv_survey *pvs)
 {
-	bool is_new = MAX(vg->stamps_ms, vg->search.ended_ms) > vg->metadata.started_ms;
+	/* Health waits for the log of a mirror that may have stopped out of sync. */
+	bool is_new = MAX(vg->stamps_ms, vg->search.ended_ms) > vg->metadata.started_ms ||
+		      vg->last_unsynced_stop > vg->read_stop;
 	/* The extents of a snapshot that plain LVM has removed are at risk until it is seen. */
 	uint64_t pause_ms = vg->sum.has_origin ? 0 : cost_ms(vg, &vg->metadata);
 	uint64_t gap_ms = is_new ? pause_ms : TABLES_GAP_MS + TABLES_PAUSES * pause_ms;
@@ -140,10 +142,11 @@ static void metadata_plan(struct plan *plan, struct model_vg *vg, const struct p
 	bool is_polled = vg->sum.has_inactive_mirror || !pvs->has_text_read;
 	uint64_t period_ms = is_polled ? lvm_period_ms(vg, RECHECK_MS) : NEVER;
 
-	(void)job_follow(&plan->schedule, &vg->metadata,
-			 hash_add(pvs->labels + pvs->stamps + pvs->sizes + vg->sum.tables,
-				  vg->search.ended_ms + vg->last_stop),
-			 (struct cadence){ METADATA_DELAY_MS, gap_ms, period_ms });
+	if (job_follow(&plan->schedule, &vg->metadata,
+		       hash_add(pvs->labels + pvs->stamps + pvs->sizes + vg->sum.tables,
+				vg->search.ended_ms + vg->last_stop),
+		       (struct cadence){ METADATA_DELAY_MS, gap_ms, period_ms }))
+		vg->read_stop = vg->last_stop;
 }
 
 bool vg_read_is_stuck(const struct model_vg *vg, uint64_t now_ms)

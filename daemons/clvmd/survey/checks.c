@@ -118,16 +118,26 @@ static uint64_t fields_sum(char *line, unsigned int one, unsigned int other)
 	return sum;
 }
 
-/* The requests that @disk has completed; without one, the time that the processors have idled. */
-static uint64_t load_sample(dev_t disk)
+static struct checks_load load_sample(dev_t disk)
 {
+	struct checks_load load = { 0, 0, 0 };
 	char line[512];
 
-	if (!disk)
-		return cm_sysfs_line(line, sizeof(line), "/proc/stat") ? fields_sum(line, 4, 5) : 0;
-	(void)cm_sysfs_line(line, sizeof(line), "/sys/dev/block/%u:%u/stat", major(disk),
-			    minor(disk));
-	return fields_sum(line, 0, 4);
+	if (cm_sysfs_line(line, sizeof(line), "/proc/stat"))
+		load.idle = fields_sum(line, 4, 5);
+	if (disk && cm_sysfs_line(line, sizeof(line), "/sys/dev/block/%u:%u/stat", major(disk),
+				  minor(disk))) {
+		load.in_flight = fields_sum(strdupa(line), 8, 8);
+		load.completed = fields_sum(line, 0, 4);
+	}
+	return load;
+}
+
+/* A disk that was asked nothing is not at fault while the check waits for a processor. */
+bool checks_are_crowded_out(struct checks_load before, struct checks_load after)
+{
+	return after.completed != before.completed ||
+	       (after.idle == before.idle && !(before.in_flight && after.in_flight));
 }
 
 /* A check that merely waits for its turn gets more time, and one that hangs does not. */
@@ -138,7 +148,8 @@ static bool answer_await(struct checks *checks, dev_t disk)
 	if (poll(&ready, 1, 0) > 0)
 		return true;
 	for (;;) {
-		uint64_t before = load_sample(disk), now_ms = cm_clock_ms();
+		struct checks_load before = load_sample(disk);
+		uint64_t now_ms = cm_clock_ms();
 		uint64_t end_ms = now_ms + LEAST_WAIT_MS - MIN(checks->waited_ms, LEAST_WAIT_MS);
 		uint64_t wait_ms = MAX(end_ms, checks->end_ms + checks->extra_ms) - now_ms;
 		int count = poll(&ready, 1, (int)wait_ms);
@@ -149,7 +160,8 @@ static bool answer_await(struct checks *checks, dev_t disk)
 		if (checks->extra_ms >= BUSY_WAIT_MS || checks->has_hung)
 			return false;
 		/* After a short wait, an unchanged sample says nothing. */
-		if (wait_ms >= LEAST_WAIT_MS / 2 && (load_sample(disk) != before) != (disk != 0)) {
+		if (wait_ms >= LEAST_WAIT_MS / 2 &&
+		    !checks_are_crowded_out(before, load_sample(disk))) {
 			checks->has_hung = true;
 			return false;
 		}

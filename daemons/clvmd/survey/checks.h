@@ -34,9 +34,17 @@ void checks_start(struct checks *checks);
  * while no processor is idle.
  */
 int checks_result(struct checks *checks, const char *name);
-/* The same, but the deadline moves while @disk completes other requests. */
+/* It also moves while @disk completes other requests, but not while that holds one. */
 int checks_disk_result(struct checks *checks, const char *name, dev_t disk);
 /* After checks_result(). NULL if there is none. */
 json_t *checks_answer(const struct checks *checks, const char *name);
+
+struct checks_load {
+	uint64_t idle;			/* the time of all processors */
+	uint64_t completed, in_flight;	/* the requests of the disk, if there is one */
+};
+
+/* Does the load between two samples explain a missing answer? Pure. */
+bool checks_are_crowded_out(struct checks_load before, struct checks_load after);
 
 #endif

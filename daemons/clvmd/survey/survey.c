@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "daemons/clvmd/survey/inventory.h"
+#include "lib/daemon/creations.h"
 #include "lib/daemon/csnapd_ctl.h"
 #include "lib/report/findings.h"
 #include "lib/report/overview/packing.h"
@@ -94,6 +95,11 @@ static void status_add(json_t *doc, struct checks *checks, const json_t *probes)
 	events_add(doc, &report);
 }
 
+static void creation_add(void *doc, const char *dm_uuid)
+{
+	doc_set_number(doc_child(doc, "creating"), dm_uuid, 1);
+}
+
 /* The words are the deadline and the provider. The end of the process frees the documents. */
 static int survey_run(struct work *w, struct cm_errmsg *err)
 {
@@ -114,6 +120,8 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 		survey_daemons_ask(&checks);
 	checks_start(&checks);
 	survey_raid_start(&raid);
+	/* Before the status, which then shows the mirror of any command that has ended. */
+	creations_each(CREATIONS_DIR, creation_add, doc);
 	status_add(doc, &checks, probes);
 	doc_share(doc);
 	if (!doc_flag(probes, "is_local"))

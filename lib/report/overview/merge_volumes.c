@@ -248,6 +248,14 @@ static void snapshot_add(struct merge *merge, json_t *snapshots, const struct vo
 		      "the snapshot is invalid", NULL);
 }
 
+static bool is_being_created(const struct merge *merge, const char *uuid)
+{
+	DOC_EACH_MEMBER(report, merge->reports)
+		if (doc_get(doc_get(report, "creating"), uuid))
+			return true;
+	return false;
+}
+
 void merge_volumes(struct merge *merge, json_t *view)
 {
 	json_auto_t *seen_mirrors = sightings_collect(merge, "mirrors");
@@ -258,6 +266,9 @@ void merge_volumes(struct merge *merge, json_t *view)
 		struct volume volume = volume_of(merge, DOC_KEY(seen), seen);
 		const json_t *move = doc_get(volume.listed, "move");
 
+		/* It holds no data yet, and its command will complete or remove it. */
+		if (!volume.live && is_being_created(merge, volume.uuid))
+			continue;
 		if (!doc_flag(move, "plain"))
 			mirror_add(merge, doc_get(lists, "mirrors"), &volume);
 		if (move)

@@ -37,9 +37,14 @@ int overview_await(const char *socket, uint64_t wait_ms, json_t **out,
 		   struct cm_errmsg *err) CM_MUST_CHECK;
 /* Could waiting longer improve @answers? Not if a node is merely silent. Pure. */
 bool overview_has_slow_node(const json_t *answers);
-/* In that case, asks again for 6 s, and replaces *@answers. */
-int overview_ask_slow_nodes(const char *socket, json_t **answers,
-			    struct cm_errmsg *err) CM_MUST_CHECK;
+/* Does a problem rest on something that a node has yet to read, and none is critical? Pure. */
+bool overview_is_provisional(const json_t *answers);
+/*
+ * Replaces *@answers: gives slow nodes 6 s more, and asks again while they are provisional, until
+ * 6 s after @start_ms.
+ */
+int overview_settle(const char *socket, uint64_t start_ms, json_t **answers,
+		    struct cm_errmsg *err) CM_MUST_CHECK;
 /*
  * Asks again, until 6 s after @start_ms, while a VG has changed since the nodes read it. Then
  * appends a doubt to the array @doubts for each that they have still not read again.

@@ -138,14 +138,6 @@ bool overview_has_slow_node(const json_t *answers)
 	return false;
 }
 
-int overview_ask_slow_nodes(const char *socket, json_t **answers, struct cm_errmsg *err)
-{
-	if (!overview_has_slow_node(*answers))
-		return 0;
-	json_decrefp(answers);
-	return overview_await(socket, SLOW_NODES_MS, answers, err);
-}
-
 /* By UUID, the newest description of each VG, if that is outdated. */
 static json_t *outdated_vgs(const json_t *answers)
 {
@@ -160,6 +152,50 @@ static json_t *outdated_vgs(const json_t *answers)
 	return outdated;
 }
 
+static int ask_again(const char *socket, json_t **answers, struct cm_errmsg *err)
+{
+	json_auto_t *again = NULL;
+	int r;
+
+	(void)poll(NULL, 0, ASK_AGAIN_MS);
+	r = overview_ask(socket, 0, &again, err);
+	/* A node that is slow once must not cost its earlier answer. */
+	if (!r && (!overview_has_slow_node(again) || overview_has_slow_node(*answers))) {
+		json_decref(*answers);
+		*answers = json_incref(again);
+	}
+	return r;
+}
+
+bool overview_is_provisional(const json_t *answers)
+{
+	json_auto_t *view = overview_merge(answers, 0);
+	json_auto_t *outdated = outdated_vgs(answers);
+
+	if (severity_of(doc_text(view, "health")) == SEVERITY_CRITICAL)
+		return false;
+	DOC_EACH(problem, doc_get(view, "problems"))
+		if (doc_is(problem, "kind", finding_kind(FINDING_VG_UNKNOWN)) ||
+		    doc_is(problem, "kind", finding_kind(FINDING_ARRAY_UNKNOWN)) ||
+		    (doc_is(problem, "kind", finding_kind(FINDING_INACTIVE_UNSYNCED)) &&
+		     json_object_size(outdated)))
+			return true;
+	return false;
+}
+
+int overview_settle(const char *socket, uint64_t start_ms, json_t **answers, struct cm_errmsg *err)
+{
+	int r = 0;
+
+	if (overview_has_slow_node(*answers)) {
+		json_decrefp(answers);
+		r = overview_await(socket, SLOW_NODES_MS, answers, err);
+	}
+	while (!r && cm_clock_ms() < start_ms + SLOW_NODES_MS && overview_is_provisional(*answers))
+		r = ask_again(socket, answers, err);
+	return r;
+}
+
 int overview_ask_changed_vgs(const char *socket, uint64_t start_ms, json_t **answers,
 			     json_t *doubts, struct cm_errmsg *err)
 {
@@ -168,18 +204,10 @@ int overview_ask_changed_vgs(const char *socket, uint64_t start_ms, json_t **ans
 	json_auto_t *last = json_incref(first);
 
 	while (json_object_size(last) && cm_clock_ms() < end_ms) {
-		json_auto_t *again = NULL;
-		int r;
+		int r = ask_again(socket, answers, err);
 
-		(void)poll(NULL, 0, ASK_AGAIN_MS);
-		r = overview_ask(socket, 0, &again, err);
 		if (r)
 			return r;
-		/* A node that is slow once must not cost its earlier answer. */
-		if (overview_has_slow_node(again) && !overview_has_slow_node(*answers))
-			continue;
-		json_decref(*answers);
-		*answers = json_incref(again);
 		json_decref(last);
 		last = outdated_vgs(*answers);
 	}

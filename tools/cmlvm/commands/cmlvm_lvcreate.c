@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/activate/resource_agent.h"
+#include "lib/daemon/creations.h"
 #include "lib/device/private_name.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
@@ -372,12 +373,13 @@ static int create_run(struct create *create)
 		return STOCK_FAILED;
 	interrupts_defer();
 	code = new_mirror_create(&create->mirror);
-	if (code != STOCK_OK)
-		return code;
-	if (!opts_has(opts, "test") && (interrupted(create) || activate_and_wipe(create)))
-		return create_undo(create);
-	success_print(create);
-	return STOCK_OK;
+	if (code == STOCK_OK && !opts_has(opts, "test") &&
+	    (interrupted(create) || activate_and_wipe(create)))
+		code = create_undo(create);
+	creation_end();
+	if (code == STOCK_OK)
+		success_print(create);
+	return code;
 }
 
 /* The word mirror has to be said: -m alone is raid1 there. */

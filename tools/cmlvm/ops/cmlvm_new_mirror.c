@@ -9,6 +9,7 @@
 #include "lib/activate/leg_wipe.h"
 #include "lib/activate/new_log.h"
 #include "lib/activate/sparse_leg.h"
+#include "lib/daemon/creations.h"
 #include "lib/edit/draft.h"
 #include "lib/edit/log_size.h"
 #include "lib/lvm/lvm_version.h"
@@ -213,6 +214,8 @@ static int complete(struct new_mirror *new, bool may_shorten)
 		return STOCK_FAILED;
 	extent_bytes = model->src.extent_sect * 512;
 	code = draft_verdict(&d, draft_open(&d, model->text, new->lv->vg, new->lv->lv));
+	if (code == STOCK_OK)
+		creation_begin(CREATIONS_DIR, d.mir->dm_uuid);
 	if (code == STOCK_OK && model->has_offline_pv)
 		code = draft_verdict(&d, offline_hide(&d));
 	if (code == STOCK_OK)

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "lib/daemon/creations.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/file.h"
+
+static char own_path[PATH_MAX];
+static int own_fd = -1;
+
+void creation_begin(const char *dir, const char *dm_uuid)
+{
+	creation_end();
+	(void)mkdir(dir, 0700);
+	(void)snprintf(own_path, sizeof(own_path), "%s/%s", dir, dm_uuid);
+	own_fd = open(own_path, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+	if (own_fd >= 0)
+		(void)flock(own_fd, LOCK_EX | LOCK_NB);
+}
+
+void creation_end(void)
+{
+	if (own_fd < 0)
+		return;
+	(void)unlink(own_path);
+	(void)close(own_fd);
+	own_fd = -1;
+}
+
+struct listing {
+	const char *dir;
+	void (*fn)(void *ctx, const char *dm_uuid);
+	void *ctx;
+};
+
+static void file_visit(void *ctx, const char *name)
+{
+	const struct listing *listing = ctx;
+	char path[PATH_MAX];
+	int fd;
+
+	(void)snprintf(path, sizeof(path), "%s/%s", listing->dir, name);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return;
+	if (flock(fd, LOCK_SH | LOCK_NB))
+		listing->fn(listing->ctx, name);
+	else
+		(void)unlink(path);
+	(void)close(fd);
+}
+
+void creations_each(const char *dir, void (*fn)(void *ctx, const char *dm_uuid), void *ctx)
+{
+	file_each(dir, file_visit, &(struct listing){ dir, fn, ctx });
+}
