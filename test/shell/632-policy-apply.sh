@@ -3,7 +3,7 @@
 # policy --apply mirrors LVs in every state of activation, and can be killed and repeated.
 # long
 # subjects: policy snapshots
-# rig: pair-arrays --size 64M --module all
+# rig: pair-arrays --size 96M --module all
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 volumes=(shared idle origin running remote single)
@@ -59,6 +59,7 @@ for lv in "${volumes[@]}"; do
 	holds 1 "$lv" "$lv"
 	on 1 cmirrorctl check "vg/$lv"
 done
+for lv in cold hot; do check_domains $lv 'east west'; done
 holds 1 cold origin
 holds 1 hot running
 on 1 'rm /tmp/stop && lvremove -f vg'
