@@ -12,6 +12,10 @@
 
 #include <libdlm.h>
 
+/* Extensions hold it in CW and probes in PR, which conflict only with each other. */
+#define EXTENSION_RESOURCE "cmirror-extension"
+#define ADOPT (LKF_PERSISTENT | LKF_ORPHAN)
+
 struct request {
 	dlm_lshandle_t lockspace;
 	const char *resource;
@@ -21,14 +25,19 @@ struct request {
 };
 
 static bool request_open(struct request *request, const char *vg_name, const char *resource,
-			 enum vg_lockspace_mode mode)
+			 uint32_t mode)
 {
 	char name[DLM_LOCKSPACE_LEN + 1];
 
 	(void)snprintf(name, sizeof(name), "lvm_%s", vg_name);
 	*request = (struct request){ .lockspace = dlm_open_lockspace(name), .resource = resource,
-				     .mode = mode == VG_LOCKSPACE_CW ? LKM_CWMODE : LKM_CRMODE };
+				     .mode = mode };
 	return request->lockspace;
+}
+
+static uint32_t dlm_mode(enum vg_lockspace_mode mode)
+{
+	return mode == VG_LOCKSPACE_CW ? LKM_CWMODE : LKM_CRMODE;
 }
 
 static void on_completion(void *arg)
@@ -51,7 +60,7 @@ static int completion_wait(struct request *request)
 /* With LKF_ORPHAN it adopts this node's lock at once, without a completion. */
 static int submit(struct request *request, uint32_t flags)
 {
-	if (dlm_ls_lock(request->lockspace, request->mode, &request->lksb, LKF_PERSISTENT | flags,
+	if (dlm_ls_lock(request->lockspace, request->mode, &request->lksb, flags,
 			request->resource, (unsigned int)strlen(request->resource), 0,
 			on_completion, request, NULL, NULL))
 		return -errno;
@@ -63,9 +72,9 @@ int vg_lockspace_lock(const char *vg_name, const char *resource, enum vg_lockspa
 	struct request request;
 	int r;
 
-	if (!request_open(&request, vg_name, resource, mode))
+	if (!request_open(&request, vg_name, resource, dlm_mode(mode)))
 		return -ENOLCK;
-	r = submit(&request, LKF_ORPHAN) ? submit(&request, LKF_NOQUEUE) : 0;
+	r = submit(&request, ADOPT) ? submit(&request, LKF_PERSISTENT | LKF_NOQUEUE) : 0;
 	(void)dlm_close_lockspace(request.lockspace);
 	return r;
 }
@@ -75,11 +84,39 @@ int vg_lockspace_unlock(const char *vg_name, const char *resource, enum vg_locks
 	struct request request;
 	int r = 0;
 
-	if (!request_open(&request, vg_name, resource, mode))
+	if (!request_open(&request, vg_name, resource, dlm_mode(mode)))
 		return errno == ENOENT ? 0 : -errno;
-	if (!submit(&request, LKF_ORPHAN))
+	if (!submit(&request, ADOPT))
 		r = dlm_ls_unlock(request.lockspace, request.lksb.sb_lkid, 0, &request.lksb,
 				  &request) ? -errno : completion_wait(&request);
 	(void)dlm_close_lockspace(request.lockspace);
 	return r;
+}
+
+void *vg_lockspace_extension_begin(const char *vg_name)
+{
+	struct request request;
+
+	if (request_open(&request, vg_name, EXTENSION_RESOURCE, LKM_CWMODE))
+		(void)submit(&request, 0);
+	return request.lockspace;
+}
+
+/* Closing a lockspace releases the locks that are not persistent. */
+void vg_lockspace_extension_end(void *extension)
+{
+	if (extension)
+		(void)dlm_close_lockspace(extension);
+}
+
+bool vg_lockspace_has_extension(const char *vg_name)
+{
+	struct request request;
+	bool is_held;
+
+	if (!request_open(&request, vg_name, EXTENSION_RESOURCE, LKM_PRMODE))
+		return false;
+	is_held = submit(&request, LKF_NOQUEUE) == -EAGAIN;
+	(void)dlm_close_lockspace(request.lockspace);
+	return is_held;
 }

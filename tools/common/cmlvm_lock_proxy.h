@@ -4,7 +4,8 @@
  *
  * A child process relays the command's connection to lvmlockd. When the command is granted a VG
  * lock for writing, the child runs the check, and reports a lock failure if that refuses. The check
- * thus runs under the lock, and for exactly the VGs that LVM selects.
+ * thus runs under the lock, and for exactly the VGs that LVM selects. The child also watches
+ * the command for cmlvm_lock_holder.h.
  */
 #ifndef CMLVM_LOCK_PROXY_H
 #define CMLVM_LOCK_PROXY_H

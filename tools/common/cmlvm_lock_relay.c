@@ -13,6 +13,7 @@
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
+#include "tools/common/cmlvm_lock_holder.h"
 #include "tools/common/cmlvm_worker.h"
 
 /* LVM has no special handling for EPERM, and so fails the command. */
@@ -182,13 +183,12 @@ static bool is_unexamined(const struct lock_relay *relay, const char *vg, char *
 }
 
 static char *request_handle(const struct lock_relay *relay, struct worker_client *commit,
-			    char *request)
+			    const char *vg, char *request)
 {
-	const char *name = value_find(request, "vg_name");
-	char vg[VALUE_BYTES];
 	struct alarm alarm;
 
-	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(name, "\"\n"), name);
+	if (relay->is_unchecked)
+		return forward(relay, request);
 	if (is_unexamined(relay, vg, request)) {
 		(void)fprintf(stderr, "  Cannot change %s: the lookup of its LVs has failed. Check "
 			      "the arguments with lvs, and retry.\n", vg);
@@ -210,18 +210,35 @@ static char *request_handle(const struct lock_relay *relay, struct worker_client
 	return strdup(REFUSAL);
 }
 
+/* @locked_vg follows the command's VG lock. Returns false at the end of the connection. */
+static bool request_relay(const struct lock_relay *relay, struct worker_client *commit,
+			  char locked_vg[VALUE_BYTES])
+{
+	char *request = message_read(relay->command_fd), *reply, vg[VALUE_BYTES];
+	const char *name;
+	bool is_open;
+
+	if (!request)
+		return false;
+	name = value_find(request, "vg_name");
+	(void)snprintf(vg, sizeof(vg), "%.*s", (int)strcspn(name, "\"\n"), name);
+	if (value_is(request, "request", "lock_vg"))
+		(void)snprintf(locked_vg, VALUE_BYTES, "%s",
+			       value_is(request, "mode", "un") ? "" : vg);
+	reply = request_handle(relay, commit, vg, request);
+	is_open = reply && message_write(relay->command_fd, reply);
+	free(request);
+	free(reply);
+	return is_open;
+}
+
 void lock_relay_run(const struct lock_relay *relay)
 {
 	struct worker_client commit = { .channel = NULL };
-	bool is_open = true;
+	char locked_vg[VALUE_BYTES] = "";
 
-	while (is_open) {
-		char *request = message_read(relay->command_fd);
-		char *reply = request ? request_handle(relay, &commit, request) : NULL;
-
-		is_open = reply && message_write(relay->command_fd, reply);
-		free(request);
-		free(reply);
-	}
+	while (request_relay(relay, &commit, locked_vg))
+		if (relay->may_ask)
+			lock_holder_watch(relay->command_pid, locked_vg, relay->command_fd);
 	worker_client_end(&commit);
 }

@@ -12,6 +12,8 @@ struct lock_relay {
 	pid_t command_pid;
 	int command_fd, daemon_fd;
 	struct commit_plan plan;
+	bool is_unchecked;	/* it is only watched, and every request is passed on */
+	bool may_ask;		/* see cmlvm_lock_holder.h */
 	bool marks_rollback;
 	bool is_plain;		/* lvm.plain, which may use a forked VG */
 	bool commits_under_shared_lock;

@@ -24,6 +24,11 @@ static const char *const cmlvm_commands[] = {
 	"lvpoll", "pvresize", "vgexport", "vgmerge", "vgmknodes", "vgrename", NULL
 };
 
+/* These ask under the VG lock. So do lvchange and vgchange, but a rescue must not need cmlvm. */
+static const char *const asking_commands[] = {
+	"lvreduce", "lvremove", "pvchange", "pvresize", "vgextend", "vgremove", NULL
+};
+
 static bool holds(const char *const *words, const char *word)
 {
 	while (*words && strcmp(*words, word) != 0)
@@ -46,7 +51,8 @@ bool dispatch_is_for_cmlvm(char *const *argv)
 	if (!holds(cmlvm_commands, argv[1]) || !dispatch_has_cmlvm())
 		return false;
 	if (!strcmp(argv[0], LVM_PLAIN_NAME)) /* see stock_exec_plain() */
-		return lvm_plain_extent_use(argv[1]) && !is_absent(LVMLOCKD_SOCKET);
+		return (lvm_plain_extent_use(argv[1]) || holds(asking_commands, argv[1])) &&
+		       !is_absent(LVMLOCKD_SOCKET);
 	/* udev activates the local VGs at boot, which must not depend on cmlvm's libraries. */
 	return !holds((const char *const *)argv, "--autoactivation") || !is_absent(LVMLOCKD_SOCKET);
 }

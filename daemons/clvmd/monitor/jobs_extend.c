@@ -16,6 +16,7 @@
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "lib/daemon/csnapd_ctl.h"
+#include "lib/locking/vg_lockspace.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/vg_model.h"
@@ -186,12 +187,13 @@ static int store_extend(struct extension *e, uint32_t index, struct cm_errmsg *e
 static int stores_extend(struct extension *e, const struct autoextend_policy *policy,
 			 struct cm_errmsg *err)
 {
+	/* A command that holds the VG lock at a question gives way to this. */
+	void *extension = vg_lockspace_extension_begin(e->origin->record.vg);
 	int r = metadata_load(e, err) ?: plan(e, policy, err);
+	bool is_planned = !r;
 	struct cm_errmsg why;
 
-	if (r)
-		return r;
-	for (uint32_t i = 0; e->mir && i < e->count; i++) {
+	for (uint32_t i = 0; is_planned && e->mir && i < e->count; i++) {
 		int result = store_extend(e, i, &why);
 
 		if (result && !r) {
@@ -199,6 +201,7 @@ static int stores_extend(struct extension *e, const struct autoextend_policy *po
 			*err = why;
 		}
 	}
+	vg_lockspace_extension_end(extension);
 	return r;
 }
 

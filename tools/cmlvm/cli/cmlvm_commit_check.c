@@ -26,7 +26,7 @@
 #define OTHER_COMMITS "lvcreate lvextend lvreduce lvrename lvresize pvchange pvmove pvresize " \
 	"vgexport vgmerge vgrename vgsplit"
 
-static bool has_failed_lookup;
+static bool has_failed_lookup, expects_question;
 static struct args known_vgs;
 
 void commit_check_note_lookup(const char *vg)
@@ -39,6 +39,11 @@ void commit_check_note_lookup(const char *vg)
 void commit_check_forget_failure(void)
 {
 	has_failed_lookup = false;
+}
+
+void commit_check_expect_question(void)
+{
+	expects_question = true;
 }
 
 static char *check_arg_build(const struct opts *opts)
@@ -89,9 +94,12 @@ static bool relay_plan(char *const *argv, struct lock_relay *relay)
 	relay->plan.proof = may_commit && (is_checked || checks_all) && !relay->is_plain ?
 			    PROOF_BY_CHECK : PROOF_BY_LVM;
 	relay->check_arg = check_arg_build(&opts);
+	/* Not an activation by vgchange, which admits ^C throughout as if it asked a question. */
+	relay->may_ask = relay->is_plain || (commits && may_commit) || expects_question;
+	relay->is_unchecked = !relay->plan.use && (relay->is_plain ||
+			      (!relay->marks_rollback && !checks_all && !relay->has_failed_lookup));
 	opts_free(&opts);
-	return !is_test && (relay->marks_rollback || relay->plan.use || checks_all ||
-			    relay->has_failed_lookup);
+	return !is_test && (relay->may_ask || !relay->is_unchecked);
 }
 
 bool commit_check_is_alarmed(void)
@@ -104,7 +112,7 @@ bool commit_check_is_alarmed(void)
 
 static bool arm(char *const *argv, struct lock_relay relay)
 {
-	bool is_ready = !relay_plan(argv, &relay) || lock_proxy_start(relay);
+	bool is_ready = !relay_plan(argv, &relay) || lock_proxy_start(relay) || relay.is_unchecked;
 
 	free(relay.check_arg);
 	return is_ready;

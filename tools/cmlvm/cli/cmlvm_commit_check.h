@@ -8,11 +8,11 @@
 #include "tools/common/cmlvm_worker.h"
 
 /*
- * Calls lock_proxy_start() if the command @argv could commit, use a fork, or reuse the extents of
- * a removed snapshot.
+ * Calls lock_proxy_start() if the command @argv could commit, use a fork, reuse the extents of a
+ * removed snapshot, or ask a question under the VG lock.
  */
 bool commit_check_arm(char *const *argv);
-/* Only for the last of these. */
+/* Only for the last two of these. */
 bool commit_check_arm_plain(char *const *argv);
 /* Could @argv commit to a shared VG without its lock, and thus unseen by the proxy? */
 bool commit_is_unlocked(char *const *argv);
@@ -27,6 +27,8 @@ bool commit_check_is_alarmed(void);
 void commit_check_note_lookup(const char *vg);
 /* For a lookup on which the command does not depend. */
 void commit_check_forget_failure(void);
+/* The command may ask a question although it commits nothing. */
+void commit_check_expect_question(void);
 /* commit_worker_start(), for commits of this process. */
 int commit_start(struct worker_client *worker, const char *vg, struct commit_plan plan,
 		 const struct opts *opts, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -35,7 +35,7 @@
 int stock_exec(char *const *argv);
 /* The same in a child. Returns its exit code; a signal that ends one process ends both. */
 int stock_exec_and_return(char *const *argv);
-/* The same for `lvm.plain COMMAND`, which only waits for removed snapshots still in use. */
+/* The same for `lvm.plain COMMAND`, which gets only commit_check_arm_plain(). */
 int stock_exec_plain(char **argv);
 
 /*

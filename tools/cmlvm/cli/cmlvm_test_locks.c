@@ -15,6 +15,7 @@
 #include "base/process.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
+#include "tools/common/cmlvm_lock_holder.h"
 
 #define SOCKET_VARIABLE "LVM_LVMLOCKD_SOCKET"
 #define GRANT "response=\"OK\"\nprotocol=\"lvmlockd\"\nversion=1\nop_result=0\n" \
@@ -31,7 +32,7 @@ static _Noreturn void server_end(int signal_number)
 	_exit(0);
 }
 
-static _Noreturn void serve(int listener)
+static _Noreturn void serve(int listener, pid_t command)
 {
 	const struct sigaction end = { .sa_handler = server_end };
 	char line[LVMLOCKD_MSG_MAX];
@@ -43,9 +44,12 @@ static _Noreturn void serve(int listener)
 	if (sigaction(SIGTERM, &end, NULL) || sigprocmask(SIG_SETMASK, &others, NULL))
 		server_end(0);
 	while ((client = fdopen(accept(listener, NULL, NULL), "r"))) {
-		while (fgets(line, sizeof(line), client))
-			if (!strcmp(line, "##\n"))
-				(void)send(fileno(client), GRANT, strlen(GRANT), MSG_NOSIGNAL);
+		while (fgets(line, sizeof(line), client)) {
+			if (strcmp(line, "##\n") != 0)
+				continue;
+			(void)send(fileno(client), GRANT, strlen(GRANT), MSG_NOSIGNAL);
+			lock_holder_watch(command, "", fileno(client));
+		}
 		(void)fclose(client);
 	}
 	server_end(0);
@@ -65,7 +69,7 @@ static bool server_start(void)
 	    !listen(listener, 1))
 		server = process_fork(how);
 	if (!server)
-		serve(listener);
+		serve(listener, getppid());
 	if (server < 0)
 		(void)fprintf(stderr, "  --test: cannot listen on %s: %s.\n", address.sun_path,
 			      strerror(errno));

@@ -8,6 +8,7 @@
 #include "lib/activate/private_devices.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act.h"
@@ -164,6 +165,14 @@ static bool is_refused(const struct run_command *command, const struct vg_lvs *l
 	return command->is_refused && command->is_refused(lvs, opts);
 }
 
+/* Plain LVM asks before it changes the origin along with a snapshot. */
+static void questions_expect(const struct vg_lvs *lvs, const struct opts *opts)
+{
+	for (size_t i = 0; i < lvs->count; i++)
+		if (lvs->lv[i].is_snapshot && act_is_named(opts, &lvs->lv[i]))
+			commit_check_expect_question();
+}
+
 /* After a wait, the other command may have made the LV an origin or a mirror. */
 static int run_found(const struct run_command *command, struct opts *opts, char **argv)
 {
@@ -182,6 +191,7 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 	private_refreshes_mark(opts, &lvs);
 	partial_pvs_restore(&lvs, opts);
 	plain_activations_prepare(&lvs, opts);
+	questions_expect(&lvs, opts);
 	if (is_refused(command, &lvs, opts)) {
 		code = STOCK_FAILED;
 	} else if (!vg_lvs_hold_ours(&lvs) ||

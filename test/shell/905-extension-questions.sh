@@ -1,0 +1,109 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# An LVM command that waits for its user under the VG lock gives way to the extension of a full
+# snapshot, and otherwise keeps waiting. CM_PARTS selects the parts.
+# long
+# subjects: commands snapshots
+# rig: pair-arrays --module all --script-time 1200
+. "$RIG_SRC/test/shell/lib/extension.sh"
+
+said=$RIG_DIR/log/bg-question
+
+# ask NODE COMMAND: it gets its input from /tmp/input, and has asked when this returns.
+ask() {
+	before=$(lv_list)
+	on 1 lvcreate -qq -s -L1M -n snap vg/data
+	on "$1" 'rm -f /tmp/input; mkfifo /tmp/input'
+	bg "$1" question "exec 0<> /tmp/input; $2"
+	wait_for 30 "the question of $2" grep -q 'y/n' "$said"
+}
+lv_list() { on 1 lvs -o name,size,segtype vg; }
+answer() { on "$1" "echo $2 > /tmp/input"; }
+snapshot_fill() {
+	on 1 "$(overwrite_command 0 2)"
+	snapshots_end 2 snap
+}
+
+# gives_way [REASON]: and has changed nothing.
+gives_way() {
+	snapshot_fill
+	fails bg_wait question
+	has "Interrupting this command: it ${1:-waits for an answer} with the lock of vg" < "$said"
+	same "$(lv_list)" "$before" "the LVs"
+}
+
+part_pipe() {
+	ask 2 'lvremove vg/line'
+	gives_way
+}
+
+part_terminal() {
+	local create='lvcreate -m0 -L2M -n new vg /dev/mapper/b:30-31'
+	on 2 "$create -qq -y && mkswap -q /dev/vg/new && lvremove -qq -y vg/new"
+	ask 1 "python3 -c 'import os, pty, sys
+sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))' $create"
+	gives_way
+}
+
+# LVM holds a ^Z back, and then stops between its lock file and its lock in lvmlockd.
+part_stopped() {
+	ask 2 'set -m; lvremove vg/line & echo $! > /tmp/pid; wait -f $!'
+	on 2 'kill -TSTP $(cat /tmp/pid)'
+	answer 2 n
+	gives_way 'is stopped'
+}
+
+part_plain() {
+	ask 2 'lvm.plain lvreduce -L1M vg/line'
+	gives_way
+}
+
+part_forwarded() {
+	ask 1 'lvconvert --type raid1 -m1 vg/line'
+	gives_way
+}
+
+# It has only the lock file, on the node that extends.
+part_test() {
+	on 1 lvcreate -qq -y -m0 -L1M -n here vg
+	ask 1 'lvconvert --test --type thin-pool vg/here'
+	gives_way
+}
+
+# It has a shared lock, and commits nothing.
+part_activation() {
+	on 2 'lvm.plain lvcreate -qq -aey -L1M -n old vg &&
+		lvm.plain lvcreate -qq -s -L1M -n of vg/old'
+	ask 2 'CMIRROR_EXCLUSIVE=plain lvchange -an vg/of'
+	gives_way
+	on 2 lvm.plain lvremove -qq -y vg/old
+}
+
+part_other_lock() {
+	on 1 mkswap -q /dev/ubdd
+	ask 1 'pvcreate /dev/ubdd'
+	snapshot_fill
+	bg_runs question || die "pvcreate has ended: $(cat "$said")"
+	answer 1 n
+	fails bg_wait question
+	on 1 wipefs -qa /dev/ubdd
+}
+
+part_patient() {
+	ask 2 'lvremove vg/line'
+	sleep 10	# longer than a question lasts beside an extension
+	answer 2 y
+	bg_wait question
+	fails on 1 lvs vg/line
+}
+
+extension_begin
+on 1 'vgchange -qq -s 1M vg && lvcreate -qq -y -m1 -L8M -n data vg'
+on 2 lvcreate -qq -y -m0 -aey -L2M -n line vg
+word_fill data old 2
+parts='pipe terminal stopped plain forwarded test other_lock activation patient'
+for part in ${CM_PARTS:-$parts}; do
+	echo "== $part, after $SECONDS s"
+	"part_$part"
+done
+extension_end
