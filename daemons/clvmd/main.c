@@ -131,6 +131,9 @@ static int conf_take(struct host *h, struct cm_errmsg *err)
 
 	conf_defaults(&conf);
 	r = conf_read(CM_CONF_FILE, &conf, err);
+	if (conf.has_log_format)
+		lg_warn("%s: log_format is ignored, because every disk log runs as format 2: "
+			"remove the line", CM_CONF_FILE);
 	h->no_path_timeout_s = conf.no_path_timeout_s;
 	h->allow_no_fencing = conf.allow_no_fencing;
 	h->is_repair_delay_set = conf.is_repair_delay_set;
@@ -255,7 +258,6 @@ static int daemon_run(struct options *o)
 		goto fail;
 	host.provider = o->provider;
 	about_make(CM_CONF_FILE, "/etc/machine-id", host.about);
-	format_init();
 	r = conf_take(&host, &err);
 	if (!r)
 		r = start(&host, &err);

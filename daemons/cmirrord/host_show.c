@@ -83,7 +83,7 @@ static void show_node(struct host *host, struct ctl_conn *conn)
 	put_u64(conn, "node_lock", host->has_node_lock);
 	put_u64(conn, "protocol", WIRE_VERSION);
 	put_u64(conn, "protocol_max", WIRE_VERSION);
-	put_u64(conn, "log_format_max", 2);
+	put_u64(conn, "log_format_max", 2);	/* or a clvmd of 0.4.0 objects to format 2 */
 	put_u64(conn, "view", host->view.nr);
 	ctl_put(conn, "fencing", "%s", fencing_name(host));
 	ctl_put(conn, "client", "%s", host->kmc ? "kmod" : host->kch_ops->name);

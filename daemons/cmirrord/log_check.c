@@ -70,6 +70,14 @@ static int log_read(int fd, const struct disk_geom *geom, const char *uuid, stru
 	return r;
 }
 
+static uint32_t first_runner(const struct disk_sb *sb)
+{
+	for (uint32_t i = 0; i < sb->slot_count; i++)
+		if (sb->slot[i].state == DISK_SLOT_RUNNING)
+			return sb->slot[i].nodeid;
+	return 0;
+}
+
 /* What those who run the log have, this node must have, too. */
 static int as_run_check(struct log_check *check, const struct disk_geom *geom,
 			const struct disk_sb *sb)
@@ -82,6 +90,12 @@ static int as_run_check(struct log_check *check, const struct disk_geom *geom,
 			   (unsigned long long)sb->region_count, sb->region_size_sect,
 			   (unsigned long long)geom->region_count, geom->region_size_sect);
 		return r;
+	}
+	if (check->ctr.legs.set.count && !sb->has_legs) {
+		cm_err_set(&check->err, "node %u runs it with log format 1: remove log_format from "
+			   "cmirror.conf on all nodes and wait for the conversion, or "
+			   "deactivate the mirror everywhere first", first_runner(sb));
+		return -ESTALE;
 	}
 	if (sb->legs_hash && check->ctr.legs_hash &&
 	    (sb->legs_hash != check->ctr.legs_hash || sb->gen != check->ctr.gen)) {

@@ -333,6 +333,7 @@ static void device_run(void *job)
 static void preflight_end(struct preflight *pre)
 {
 	list_del(&pre->link);
+	pre->check.err = node_names_expand(pre->host->clu, pre->check.err.text);
 	reply(pre->host, pre->conn, pre->result, &pre->check.err, &pre->check.survey,
 	      pre->check.slot);
 	free(pre);

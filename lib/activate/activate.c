@@ -86,18 +86,18 @@ static void legs_pad(struct act *act, enum mir_client client)
 			act_leg_pad(act, i, sector_bytes, needs_cache);
 }
 
-static int table_load(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
+static int table_load(struct act *act, enum mir_client client, struct cm_errmsg *err)
 {
 	act->table.dm_uuid = act->mir->dm_uuid;
 	act->table.len_sect = act->mir->len_sect;
 	act->table.is_read_only = act->mir->is_read_only;
-	mir_live_describe(act->mir, &act->devs, gen, client, &act->table.live);
+	mir_live_describe(act->mir, &act->devs, client, &act->table.live);
 	if (act->table.live.legs.set.count)
 		legs_pad(act, client);
 	return mirror_table_load(&act->table, &act->cookie, err);
 }
 
-int act_mirror_load(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
+int act_mirror_load(struct act *act, enum mir_client client, struct cm_errmsg *err)
 {
 	struct dmdev_create create = { .dm_name = act->mir->dm_name, .dm_uuid = act->mir->dm_uuid,
 				       .has_minor = act->mir->has_minor, .minor = act->mir->minor };
@@ -108,7 +108,7 @@ int act_mirror_load(struct act *act, uint32_t gen, enum mir_client client, struc
 	act->is_mirror_up = !r;
 	if (!r && act->mir->is_plain)
 		return plain_load(act, err);
-	return r ? r : table_load(act, gen, client, err);
+	return r ? r : table_load(act, client, err);
 }
 
 int act_mirror_start(struct act *act, struct cm_errmsg *err)
@@ -567,7 +567,7 @@ static int mirror_rename(struct act *act, struct cm_errmsg *err)
 	return 0;
 }
 
-int act_reshape(struct act *act, uint32_t gen, enum mir_client client, struct cm_errmsg *err)
+int act_reshape(struct act *act, enum mir_client client, struct cm_errmsg *err)
 {
 	const struct mir *mir = act->mir;
 	int r = mirror_rename(act, err);
@@ -576,7 +576,7 @@ int act_reshape(struct act *act, uint32_t gen, enum mir_client client, struct cm
 		return plain_load(act, err);
 	for (uint32_t i = 0; !r && i < mir->leg_count; i++)
 		r = act_sub_reshape(act, i, err);
-	return r ? r : table_load(act, gen, client, err);
+	return r ? r : table_load(act, client, err);
 }
 
 static bool has_part(struct act *act, struct mir_dev dev)

@@ -37,8 +37,7 @@ int act_log_up(struct act *act,
 	       struct cm_errmsg *err) CM_MUST_CHECK; /* nothing to do with a core log */
 int act_legs_up(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Create the mirror with an inactive table, and resume it. After an error: act_undo(). */
-int act_mirror_load(struct act *act, uint32_t gen, enum mir_client client,
-		    struct cm_errmsg *err) CM_MUST_CHECK;
+int act_mirror_load(struct act *act, enum mir_client client, struct cm_errmsg *err) CM_MUST_CHECK;
 int act_mirror_start(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* act->missing as a mask of the legs of log format 2. */
@@ -51,8 +50,7 @@ uint32_t act_missing_legs(const struct act *act);
  * own segments. The caller sets act->table.device.
  * Returns as above. What was made stays: try again, or act_tidy().
  */
-int act_reshape(struct act *act, uint32_t gen, enum mir_client client,
-		struct cm_errmsg *err) CM_MUST_CHECK;
+int act_reshape(struct act *act, enum mir_client client, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The same for the log copies. It comes first, so that they can be read or written. */
 int act_log_reshape(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Likewise sub-LV @index of mir_sub_at(), for example when its PV has returned. */

@@ -140,7 +140,10 @@ static bool is_used_elsewhere(const struct cml *log, const struct disk_sb *sb)
 /* Hazard L12. A stale first leg prevents the export, so its removal leaves the old hash behind. */
 static bool is_for_other_legs(const struct cml *log, const struct disk_sb *sb)
 {
-	if (sb->gen != log->cfg.ctr.gen)
+	/* The formats differ in gen=, but not in their bitmaps, so the conversion keeps those. */
+	bool is_conversion = !sb->has_legs && cml_has_legs(log);
+
+	if (sb->gen != log->cfg.ctr.gen && !is_conversion)
 		return true;
 	if (sb->legs_hash == log->cfg.ctr.legs_hash)
 		return false;

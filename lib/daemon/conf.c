@@ -24,7 +24,6 @@ void conf_defaults(struct conf *conf)
 {
 	*conf = (struct conf){.daemon_return_timeout_s = 60,
 			      .daemon_return_timeout_module_s = 300,
-			      .log_format = 2,
 			      .scrub_percent = 3,
 			      .notify = NOTIFY_CONF_DEFAULTS,
 			      .snapshot_extend_wait_s = 120,
@@ -132,23 +131,11 @@ static int u32_apply(const struct conf_setting *node, uint32_t max, uint32_t *va
 	return r;
 }
 
-static int format_apply(const struct conf_setting *node, struct conf *conf, struct cm_errmsg *err)
-{
-	int64_t number = 0;
-
-	if (number_apply(node, 2, &number, err) || !number) {
-		cm_err_set(err, "log_format: must be 1 or 2, without quotes");
-		return -EINVAL;
-	}
-	conf->log_format = (uint32_t)number;
-	return 0;
-}
-
 static int key_refuse(const char *key, struct cm_errmsg *err)
 {
 	cm_err_set(err,
 		   "%.63s: unknown; known are allow_no_fencing, capacity_warning, client, "
-		   "daemon_return_timeout, log_format, no_path_timeout, notify_delay, notify_mail, "
+		   "daemon_return_timeout, no_path_timeout, notify_delay, notify_mail, "
 		   "notify_mail_from, notify_program, notify_sendmail, notify_timeout, "
 		   "preferred_pv_tag, proxy_witness, repair_delay, "
 		   "resync_min_rate, scrub_percent, self_fence, snapshot_extend_wait, "
@@ -203,8 +190,10 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 		return u32_apply(node, UINT32_MAX, &conf->resync_min_kib_s, err);
 	if (!strcmp(key, "capacity_warning"))
 		return u32_apply(node, 100, &conf->capacity_warning_percent, err);
-	if (!strcmp(key, "log_format"))
-		return format_apply(node, conf, err);
+	if (!strcmp(key, "log_format")) {
+		conf->has_log_format = true;
+		return 0;
+	}
 	if (!strcmp(key, "scrub_percent"))
 		return scrub_apply(node, conf, err);
 	if (!strcmp(key, "preferred_pv_tag"))

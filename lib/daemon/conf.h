@@ -39,7 +39,7 @@ struct conf {
 	enum conf_self_fence self_fence;	/* self_fence = "reboot" | "panic" | "log" */
 	uint32_t repair_delay_s;		/* repair_delay = seconds, 0 = never */
 	bool is_repair_delay_set;		/* then degraded mirrors are repaired too */
-	uint32_t log_format;			/* log_format = 1|2: the newest to use */
+	bool has_log_format;			/* that key of earlier releases is ignored */
 	uint32_t snapshot_extend_wait_s;	/* snapshot_extend_wait = seconds */
 	uint32_t snapshot_store_wait_s;		/* snapshot_store_wait = seconds */
 	uint32_t no_path_timeout_s;		/* no_path_timeout = seconds, 0 = never */

@@ -38,7 +38,7 @@
 #define MIR_LOG_COPY_SUFFIX	"_mlog_mimage_0"
 #define MIR_DM_NAME_BYTES	128u
 #define MIR_STRAYS_MAX		16u	/* more are found when these are gone */
-#define MIR_GEN_FIRST 1u /* generation of the leg set until something changes legs online */
+#define MIR_GEN_FIRST 1u /* gen= of a table without leg states */
 
 /* See lib/mirror/stale_mark.h. */
 #define STALE_TAG_LEG	"cmirror_stale_"	/* on the LV, with the UUID of a stale sub-LV */

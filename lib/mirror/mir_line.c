@@ -95,20 +95,20 @@ static void copies_list(struct mir_live *live)
 		live->log_copy[live->log_count++] = mir_live_log_of(live, nr);
 }
 
-void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
-		       enum mir_client client, struct mir_live *live)
+void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,
+		       struct mir_live *live)
 {
-	struct mir_legs legs = { .set.count = 0 };
+	struct mir_legs legs;
 
 	*live = (struct mir_live){
 		.is_ours = true, .client = client, .has_log = mir->has_log, .log = devs->log,
-		.leg_count = mir->leg_count, .region_size_sect = mir->region_size_sect, .gen = gen,
+		.leg_count = mir->leg_count, .region_size_sect = mir->region_size_sect,
 		.is_nosync = !mir->has_log && mir->is_synced, .legs_hash = mir_legs_hash(mir),
 	};
 	(void)snprintf(live->log_uuid, sizeof(live->log_uuid), "%s", mir->log_uuid);
 	memcpy(live->leg, devs->leg, sizeof(live->leg));
-	if (gen == LEG_TABLE_GEN)
-		mir_legs_get(mir, &legs);
+	mir_legs_get(mir, &legs);
+	live->gen = legs.set.count ? LEG_TABLE_GEN : MIR_GEN_FIRST;
 	live->legs.set = legs.set;
 	for_each_leg(nr, legs.set.logs) {
 		struct mir_dev dev = devs->log_copy[legs.copy[nr]];
@@ -119,12 +119,19 @@ void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, uint3
 	mir_live_set_layout(live, live->legs.layout);
 }
 
-void mir_line_build(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
-		    enum mir_client client, char out[MIR_LINE_BYTES])
+uint32_t mir_live_log_format(const struct mir_live *live)
+{
+	if (!live->has_log)
+		return 0;
+	return live->legs.set.count ? 2 : 1;
+}
+
+void mir_line_build(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,
+		    char out[MIR_LINE_BYTES])
 {
 	struct mir_live live;
 
-	mir_live_describe(mir, devs, gen, client, &live);
+	mir_live_describe(mir, devs, client, &live);
 	mir_line_print(&live, out);
 }
 

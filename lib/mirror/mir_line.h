@@ -37,10 +37,11 @@ struct mir_devs {		/* where the parts of a mirror are on this node */
  *
  * N counts the words from UUID to legs=. With a core log: clustered-core (cmirror-core) REGION, no
  * device, and nosync if @mir->is_synced. Never with a disk log: there that is said once, in the log
- * (hazard L14). @gen: MIR_GEN_FIRST; or LEG_TABLE_GEN, which adds the arguments of log format 2.
+ * (hazard L14). G is 1 with a core log. A disk log has 2, and the arguments for its leg states
+ * after legs= (doc/internals/degraded.md).
  */
-void mir_line_build(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
-		    enum mir_client client, char out[MIR_LINE_BYTES]);
+void mir_line_build(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,
+		    char out[MIR_LINE_BYTES]);
 
 /* Parameters of one segment of a leg or log, linear or striped, for the target named by
  * mir_seg_target().
@@ -73,7 +74,7 @@ struct mir_live {
 	uint32_t region_size_sect, gen;
 	bool is_nosync;
 	uint64_t legs_hash;
-	struct kabi_legs legs;		/* set.count is 0 with log format 1 */
+	struct kabi_legs legs;		/* set.count is 0 without leg states */
 };
 
 /* The legs, then the log copies. */
@@ -93,9 +94,12 @@ static inline struct mir_dev mir_live_log_of(const struct mir_live *live, uint32
 	return (struct mir_dev){ live->legs.log[nr].major, live->legs.log[nr].minor };
 }
 
+/* 0 without a disk log. Only an earlier release loads a table with format 1. */
+uint32_t mir_live_log_format(const struct mir_live *live);
+
 /* The two halves of mir_line_build(). */
-void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
-		       enum mir_client client, struct mir_live *live);
+void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,
+		       struct mir_live *live);
 void mir_line_print(const struct mir_live *live, char out[MIR_LINE_BYTES]);
 /* Sets the layout and the entries. All legs in order are stored as no layout. */
 void mir_live_set_layout(struct mir_live *live, struct leg_layout layout);

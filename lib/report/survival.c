@@ -213,7 +213,7 @@ static const struct {
 	[CAUSE_CUT_OFF] = { "cut-off", "a node that uses it reaches no current copy" },
 	[CAUSE_QUEUEING] = { "queueing", "multipath or NVMe holds the I/O without a time limit" },
 	[CAUSE_NO_LEG_STATES] = { "no-leg-states",
-				  "with a core log or log format 1, it needs a repair" },
+				  "with a core log, it needs a repair" },
 	[CAUSE_NO_LOG] = { "no-log", "no copy of its log remains, so it needs a repair" },
 	[CAUSE_NO_METADATA] = { "no-metadata", "no PV with the metadata of its VG remains" },
 	[CAUSE_UNFINISHED] = { "unfinished", "its creation or resync was interrupted" },

@@ -19,11 +19,14 @@ cp "$top/VERSION" "$work" || exit 1 # the tests compare the programs' version wi
 # The module must fit the nodes' kernel, so both come from this tree.
 printf '#!/bin/bash\nexec %q "$@"\n' "$top/scripts/kernel-tree" > "$work/scripts/kernel-tree"
 
-# The release's scripts name no subjects, so those of their successors select them.
+# The release's scripts name no subjects, so those of their successors select them. Scripts for
+# log format 1 are left out, because it no longer runs.
 if [ $# = 0 ]; then
-	scripts=$("$all_shell_run" -n @commands @dbus 121 '70[1-4]') || exit 1
+	scripts=$("$all_shell_run" -n @commands @dbus 121 '70[1-3]') || exit 1
 	for script in $scripts; do
-		[ ! -e "$work/test/shell/${script##*/}" ] || set -- "$@" "$(basename "$script" .sh)"
+		script=$work/test/shell/${script##*/}
+		[ ! -e "$script" ] || grep -q '^log_format 1' "$script" ||
+			set -- "$@" "$(basename "$script" .sh)"
 	done
 fi
 

@@ -293,7 +293,7 @@ static void repairs_of_failed_legs(void)
 static void lost_begin(void)
 {
 	degraded_begin(20, false);
-	volume_use_format1(mirror);
+	volume_use_core_log(mirror);
 }
 
 static void repairs_of_lost_parts(void)
@@ -362,7 +362,7 @@ static void moves(void)
 	STARTS(END_MOVE, 20, "", "not while a real leg is away");
 
 	move_begin();
-	volume_use_format1(mirror);
+	volume_use_core_log(mirror);
 	mirror->log.rank = mirror->log.has_failed_leg = true;
 	run_until(3);
 	mirror->log.has_failed_leg = false;
@@ -498,9 +498,9 @@ static void maps(void)
 	STARTS(MAP_QUEUEING, 40, "", "also when only the table shows that");
 
 	no_path_begin(0);
-	volume_use_format1(mirror);
+	volume_use_core_log(mirror);
 	mirror->log.is_copied = false;
-	STARTS(MAP_QUEUEING, 20, "", "stays on for the source of a copy in format 1");
+	STARTS(MAP_QUEUEING, 20, "", "stays on for the source of a copy with a core log");
 	mirror->log.is_copied = true;
 	run_until(30);
 	disk[1].state = DISK_NO_PATH;
@@ -879,16 +879,6 @@ static void hung_arrays(void)
 	STARTS(METADATA, 200, "0.2 35", "or, only once, when it has hung for long");
 }
 
-static void log_format(void)
-{
-	begin(1);
-	STARTS(FORMAT, 15, "0.4 10.5", "every ten seconds");
-	node.model.conf_generation++;
-	run_until(16);
-	node.model.protocol++;
-	STARTS(FORMAT, 20, "15 16", "at once when the configuration or cmirrord changes");
-}
-
 void traces_run(void)
 {
 	node_start(0);
@@ -919,6 +909,5 @@ void traces_run(void)
 	unfinished_work();
 	alarms();
 	hung_arrays();
-	log_format();
 	node_stop();
 }

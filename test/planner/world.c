@@ -37,10 +37,10 @@ void volume_set_phase(struct volume *volume, enum record_phase phase)
 	volume->generation++;
 }
 
-void volume_use_format1(struct volume *volume)
+void volume_use_core_log(struct volume *volume)
 {
 	memset(&volume->legs, 0, sizeof(volume->legs));
-	volume->record.log_format = volume->record.log_count = 1;
+	volume->record.log_format = volume->record.log_count = 0;
 	volume->generation++;
 }
 

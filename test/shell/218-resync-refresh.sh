@@ -41,13 +41,14 @@ wait_sync vg/data
 fails planted 1
 on 3 'vgchange --lock-start vg && lvchange -aly vg/data'
 check_active vg/data "1 2 3"
-log_format 1	# with format 2, the other leg would be the source
-on 2 lvchange --refresh vg/data
+on 2 lvconvert --mirrorlog core vg/data	# with leg states, the other leg would be the source
 table=$(part_table data_mimage_0)
 part_is 2 data_mimage_0 "0 $(part_sectors data_mimage_0) error"
 check_refusal 2 'first leg of vg/data fails' lvchange -y --resync vg/data
 check_refusal 2 'first leg of vg/data fails' lvconvert -m+1 vg/data
 part_is 2 data_mimage_0 "$table"
+on 2 lvconvert --mirrorlog disk vg/data
+wait_sync vg/data
 # one node has it for itself: nobody else makes its log anew
 on 1 lvchange -aey vg/data
 check_refusal 2 'exclusively on another node' lvchange -y --resync vg/data

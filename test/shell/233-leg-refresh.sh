@@ -1,13 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A leg fails on one node while it writes: the write waits. While it fails no table is loaded anew,
-# neither by clvmd itself nor on demand. The leg comes back, and clvmd loads the table anew: the
-# write ends well and the legs are the same.
+# With a core log, a leg fails on one node while it writes: the write waits. While it fails no table
+# is loaded anew, neither by clvmd itself nor on demand. The leg comes back, and clvmd loads the
+# table anew: the write ends well and the legs are the same.
 # long
 # subjects: arrays changes latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
-log_format 1
-mirror data 16M
+mirror data 16M --mirrorlog core
 wait_sync vg/data
 table=$(on 2 dmsetup table vg-data_mimage_1)
 leg_is() { # leg_is TABLE: noflush, as the mirror's own suspends are

@@ -2,16 +2,16 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A disk is lost for good while all nodes write, and nobody types anything: after repair_delay one
 # node repairs the mirror, for all of them. A path that a single node has lost is no reason.
+# Writers wait for that after the loss of the only log, and with a core log after that of a leg.
 # long
 # subjects: repair
 # rig: trio --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
-log_format 1
 
 configure() { # configure LINE: the rest of cmirror.conf
-	conf_set "$(rig_ids)" 'log_format = 1' "$1"
+	conf_set "$(rig_ids)" "$1"
 	on_all "pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done; clvmd"
 }
 journals_have() { cat "$RIG_DIR"/log/syslog-* | grep -cE "$1" || :; }
@@ -25,10 +25,10 @@ check_repairs() { # check_repairs DISKS
 	[ "$(repairs)" = "$1" ] || die "$(repairs) repairs of $1 lost disks"
 }
 is_linear() { [ "$(get_lv 1 vg/data segtype)" = linear ]; }
-has_new_log() { get_lv 1 vg/data_mlog devices | has /dev/; }
+has_new_log() { [ "$(get_lv 1 vg/data mirror_log,lv_health_status | tr -d '[] ')" = data_mlog ]; }
 
 configure 'repair_delay = 5'
-mirror data 40M
+mirror data 40M --mirrorlog core
 wait_sync vg/data
 writers_start /dev/vg/data 20 2048 100
 disk=$(first_pv 1 vg/data) table=$(part_table data_mimage_0)
@@ -51,7 +51,7 @@ check_repairs 1
 # The log is replaced.
 on 1 vgreduce --removemissing vg
 check_stock
-on 1 lvconvert --type mirror -m1 vg/data
+on 1 lvconvert --type mirror -m1 --mirrorlog disk vg/data
 wait_sync vg/data
 writers_start /dev/vg/data 20 2048 100
 on 2 lvchange --monitor n vg/data

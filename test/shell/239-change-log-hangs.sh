@@ -6,9 +6,8 @@
 # subjects: changes latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
-log_format 1
 
-mirror data 40M
+mirror data 40M --mirrorlog disk
 wait_sync vg/data
 writers_start /dev/vg/data 600 2048 50 "1 3"
 on 2 dmsetup suspend vg-data_mlog

@@ -8,9 +8,8 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
-log_format 1
 
-mirror data 24M
+mirror data 24M --mirrorlog disk
 wait_sync vg/data
 writers_start /dev/vg/data 2 1024 50
 writers_wait

@@ -1,12 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A leg fails under load: on one node, on all; and it comes back.
+# With a core log, a leg fails under load: on one node, on all; and it comes back.
 # long
 # subjects: arrays latency
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
-log_format 1
-mirror data 48M -R 4k
+mirror data 48M -R 4k --mirrorlog core
 wait_sync vg/data
 # Only a read: another leg serves, and cmirrord hears of nothing. clvmd has the table loaded anew
 # all the same: dm-mirror would keep away from the first leg, also where the others lack data.

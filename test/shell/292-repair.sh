@@ -8,7 +8,6 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
-log_format 1
 
 lose() { # lose PART...: all on one disk
 	writers_start /dev/vg/data 30 2048 100
@@ -29,13 +28,14 @@ lose() { # lose PART...: all on one disk
 
 mirror data 40M
 wait_sync vg/data
-lose data_mimage_1
+lose data_mimage_1 data_mlog_mimage_1
+on 1 'lvconvert --mirrorlog core vg/data && lvconvert --mirrorlog disk vg/data'
 lose data_mlog
 
 # a leg and the log on the same disk, as in a VG of two
 on 1 lvremove -y vg/data
 read -r one two _ <<< "$(on 1 pvs --noheadings -o pv_name -S vg_name=vg | xargs)"
-on 1 lvcreate -y -m1 -L40M --alloc anywhere -n data vg "$one" "$two"
+on 1 lvcreate -y -m1 -L40M --mirrorlog disk --alloc anywhere -n data vg "$one" "$two"
 wait_sync vg/data
 disk_of() { get_lv 1 "vg/$1" devices | cut -d'(' -f1; }
 for leg in data_mimage_0 data_mimage_1; do
@@ -44,6 +44,7 @@ done
 lose data_mlog $leg
 
 # a disk that can be read, and fails writes: lvm finds it, and the words say what helps
+on 1 lvconvert --mirrorlog core vg/data	# with leg states, the leg would just fail
 leg=$(get_lv 1 vg/data devices | grep -oE 'data_\w+' | tail -1)
 table=$(part_table "$leg")
 [ "$(wc -l <<< "$table")" = 1 ]

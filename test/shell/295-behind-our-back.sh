@@ -10,7 +10,6 @@
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"
-log_format 1
 
 lose() { # lose PART [NODES]
 	wait_sync vg/data
@@ -28,7 +27,7 @@ again() {
 on 1 lvcreate -y -L24M -asy -n data vg /dev/ubda
 on_all lvchange -asy vg/data
 on 1 vgcfgbackup -f /tmp/linear vg
-step lvconvert -m2 -R2m vg/data
+step lvconvert -m2 -R2m --mirrorlog disk vg/data
 on 1 vgcfgbackup -f /tmp/older vg
 step lvconvert -m1 vg/data /dev/ubda
 step lvconvert -R1m vg/data
@@ -60,6 +59,7 @@ writers_stop /dev/vg/data
 again
 
 echo "stock lvm: where it is active, and where it is not"
+step lvconvert --mirrorlog core vg/data	# writers wait for the leg
 on 3 lvchange -aln vg/data
 on 3 'vgcfgbackup -f /tmp/now vg; pkill -KILL -o -x clvmd'
 check_refusal 3 'clvmd does not run' vgcfgrestore -y -f /tmp/now vg

@@ -1,14 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # A repair dies before its commit: no writer sees an error, and clvmd begins another one.
-# Without monitoring it says what to type.
+# Without monitoring it says what to type. The log is a core log, so writers wait for the repair.
 # long
 # subjects: changes repair
 # rig: trio --disks 4 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
-log_format 1
 
 has_legs() { [ "$(get_lv 2 vg/data stripes)" = "$1" ]; }
 repair_dies() { # repair_dies PART VICTIM
@@ -28,7 +27,7 @@ is_repaired() {
 	on 1 vgreduce --removemissing vg
 }
 
-mirror data 24M -m2
+mirror data 24M -m2 --mirrorlog core
 repair_dies data_mimage_2 workers1
 wait_for 100 "the next repair" has_legs 2
 is_repaired
@@ -47,7 +46,7 @@ monitoring 1
 
 echo "the first leg, and nobody types anything"
 disks_renew
-on 1 lvconvert -m2 vg/data
+on 1 lvconvert -m2 --mirrorlog core vg/data
 repair_dies data_mimage_0 workers1
 wait_for 150 "the next repair" has_legs 2
 is_repaired

@@ -5,8 +5,7 @@
 # long
 # subjects: commands log
 . "$RIG_SRC/test/shell/lib/aux.sh"
-log_format 1
-mirror data 16M -R 512k
+mirror data 16M -R 512k --mirrorlog disk
 wait_sync vg/data
 on 3 lvchange -aln vg/data
 table=$(get_table 1 vg/data)
@@ -21,8 +20,9 @@ part() { # part LV: makes it on node 3 under a name of the test
 log=$(part data_mlog 8192) a=$(part data_mimage_0 32768) b=$(part data_mimage_1 32768)
 # The target and the log's words, which are those of node 3's client.
 read -r _ _ _ _ _ uuid _ <<< "$table"
-words="mirror userspace 4 $uuid clustered-disk $log 2048"
-[ "$(get_status 3 client)" != kmod ] || words="cmirror cmirror-disk 3 $uuid $log 2048"
+args="$log 2048 $(grep -oE 'gen=.* logs=-,-,' <<< "$table")$log"
+words="mirror userspace 9 $uuid clustered-disk $args"
+[ "$(get_status 3 client)" != kmod ] || words="cmirror cmirror-disk 8 $uuid $args"
 line="0 32768 $words 2 $a 0 $b 0 1 handle_errors"
 # Loading a table cannot read the log yet; starting it is answered, and the log refuses to serve.
 on 3 "timeout $((60 * RIG_SLOW)) dmsetup create t_data --table '$line'" || true

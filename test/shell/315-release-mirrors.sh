@@ -22,6 +22,7 @@ open_mirror() {
 	plant 1 "$1_mimage_1" 12
 	on 1 lvchange -asy "$1"
 	check_active "$1" "1 2 3"
+	format_is 2 "$1"
 	for n in 1 2 3; do wait_sync "$1" 60 $n; done
 	planted 1 || die "$1: a clean region was resynchronized"
 	on 1 dd "if=/dev/mapper/$(get_dm "$1")_mimage_0" "of=/dev/$1" bs=1M skip=12 seek=12 \
@@ -62,7 +63,6 @@ for n in 1 2 3; do writers_check $n /dev/vg/crashed; done
 
 echo "== both can be extended and written"
 for lv in vg/stopped vg/crashed; do
-	wait_for 90 "log format 2" format_is 2 $lv
 	on 2 lvextend -L 24M $lv
 	writers_start /dev/$lv 2 2048 100
 	writers_wait 60

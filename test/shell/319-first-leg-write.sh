@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# With log format 1 and no module, the first leg is lost. A table that has not seen the failure
+# With a core log and no module, the first leg is lost. A table that has not seen the failure
 # writes to an out-of-sync region. That write must wait like any other, and not fail.
 # long
 # stock client
@@ -9,7 +9,6 @@
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
-log_format 1
 
 write_start() { # write_start NODE BLOCK
 	bg "$1" "write$1" "echo block-$2 |
@@ -35,7 +34,7 @@ leg_returns() { # leg_returns BLOCK...
 refresh_count() { said_count "$1" "refresh vg/data: $2"; }
 refresh_wait() { wait_for 60 "'$2' on node $1" said_more "$1" "refresh vg/data: $2" "$3"; }
 
-mirror data 16M -R 1m
+mirror data 16M -R 1m --mirrorlog core
 wait_sync vg/data
 table=$(part_table data_mimage_0)
 

@@ -7,7 +7,6 @@
 # rig: pair --disks 5 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/guard.sh"
-log_format 1
 
 is_suspended() { on 2 dmsetup info vg-m | has SUSPENDED; }
 is_resumed() { on 2 'grep -qx phase=2 /run/cmirror/clvmd/LVM-*' && ! is_suspended; }
@@ -40,7 +39,7 @@ on_all "dmsetup create leg --uuid mpath-leg --table '0 65536 linear /dev/ubdd 40
 on 1 vgextend vg /dev/mapper/leg
 on 1 lvcreate -y -L 8M -asy -n m vg /dev/mapper/leg
 on 2 lvchange -asy vg/m
-on 1 lvconvert -i1 -m1 vg/m
+on 1 lvconvert -i1 -m1 --mirrorlog core vg/m	# with leg states, it would resume without the leg
 on 2 lvm.plain vgimportdevices --devicesfile test.devices vg
 put 1 old
 on 2 "dmsetup create top --table '0 8192 linear /dev/vg/m 8192' &&

@@ -11,12 +11,12 @@
 . "$RIG_SRC/test/shell/lib/shape.sh"
 
 lose() { # lose DISK LEGS LOG
-	on 1 lvcreate -y -l2 -m2 -n data vg /dev/ubda /dev/ubdb /dev/ubdc /dev/ubdd
+	on 1 lvcreate -y -l2 -m2 --mirrorlog disk -n data vg /dev/ubda /dev/ubdb /dev/ubdc /dev/ubdd
 	wait_sync vg/data
 	written /dev/vg/data
 	on 1 lvchange -an vg/data
 	on 1 "dd if=/dev/zero of=$1 bs=4k count=1 oflag=direct conv=notrunc status=none"
-	check_refusal 1 'missing|partial' lvchange -asy vg/data
+	check_refusal 1 'missing|partial' lvchange -asy --activationmode complete vg/data
 	check_inactive vg/data "1 2"
 	on 1 vgreduce --removemissing --force vg
 	check_shape vg/data "$2" "$3"
@@ -31,7 +31,6 @@ lose() { # lose DISK LEGS LOG
 	on 1 "pvcreate -qq -ff -y $1 && vgextend -qq vg $1"
 }
 
-log_format 1 # format 2 starts degraded; see 823-degraded-repair
 lose /dev/ubda 2 disk
 lose /dev/ubdc 2 disk
 lose /dev/ubdd 3 core

@@ -55,14 +55,10 @@ view_wait 2 'verdict, (.summary | test("core log"))' \
 	'warning inactive-unsynced log-at-risk true'
 on 1 lvremove -qq vg/core
 
-echo '== and one with log format 1'
-log_format 1
+echo '== and one that plain LVM has not finished copying'
 array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 300" 1
-resync_compare 0
-on 1 'lvcreate -y -aey -m1 --mirrorlog disk --alloc anywhere -n old -L 160M vg &&
-	cmirrorctl resync pause vg/old'
-[ "$(on 1 cmirrorctl status --json | jq '.mirrors[0].log_format')" = 1 ]
-on 1 lvchange -an vg/old
+on 1 'lvm.plain lvcreate -y -aey --type mirror -m1 --alloc anywhere -n old -L 160M vg &&
+	lvm.plain lvchange -an vg/old'
 array_restore b 1
 view_wait 2 'verdict, (.summary | test("not fully copied"))' \
 	'warning inactive-unsynced log-at-risk true'

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # After a power cut, a fresh machine reads each array alone as doc/rescue.md says: with snapshots,
-# a half-done merge and move, log format 1, a mounted GFS2, and a leg that was offline.
+# a half-done merge and move, a log of plain LVM, a mounted GFS2, and a leg that was offline.
 # long
 # breaks its node
 # subjects: health manual repair snapshots

@@ -11,7 +11,6 @@
 MiB=1048576
 left() { ctl_get 1 .resync.left_bytes; }
 
-log_format "${format:=2}"
 throttle 1
 # After --resync, only the first leg is current.
 mirror data 200M -R 128k -an
@@ -84,24 +83,18 @@ throttle 100
 table=$(part_table data_mimage_0)
 part_is 2 data_mimage_0 "0 $(part_sectors data_mimage_0) error"
 read_end=(dd if=/dev/vg/data of=/dev/null bs=1M skip=207 count=1 iflag=direct status=none)
-if [ "$format" = 1 ]; then
-	fails on 2 "${read_end[@]}"
-	ctl_must 2 '[.health, .legs[].health] | join(" ")' 'leg-failed read-failed ok'
-else
-	bg 2 read "${read_end[@]}"
-	ctl_wait 2 '[.health, .legs[].state] | join(" ")' 'cut-off current syncing'
-	bg_runs read || die "the read was not held"
-fi
+bg 2 read "${read_end[@]}"
+ctl_wait 2 '[.health, .legs[].state] | join(" ")' 'cut-off current syncing'
+bg_runs read || die "the read was not held"
 part_is 2 data_mimage_0 "$table"
-[ "$format" = 1 ] || bg_wait read 30
+bg_wait read 30
 # clvmd gives it a new table now, and while it is suspended for that cmirrorctl is refused.
 ctl_wait 2 '[.health, .legs[].health] | join(" ")' 'paused ok ok' 90
 
 ctl_says 2 0 'not limited' resync rate unlimited vg/data
 ctl_says 2 0 'not paused' resync resume vg/data
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
-events="node-lost2 node-lost3 resync-started resync-finished"
-[ "$format" = 1 ] || events+=" leg-changed[123]"
+events="node-lost2 node-lost3 resync-started resync-finished leg-changed[123]"
 [[ $(ctl_events 1) =~ ^$events$ ]] || die "events: $(ctl_events 1)"
 writers_check 3 /dev/vg/data
 check_legs vg/data

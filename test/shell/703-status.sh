@@ -24,13 +24,14 @@ metric() {
 metric_is() { [ "$(metric "$1" "$2")" = "$3" ] || die "$2 is not $3: $(cat "$RIG_DIR"/*.prom)"; }
 health_is() {
 	ctl_wait "$1" .health "$2" 60
-	ctl_says "$1" 0 "^vg/data +48 MiB +disk +$2 " status
+	ctl_says "$1" 0 "^vg/data +48 MiB +$log +$2 " status
 	metric_is "$1" "mirror_health{mirror=\"vg/data\",health=\"$2\"}" 1
 }
+log_is() { log=$1; on 1 lvconvert --mirrorlog "$log" vg/data; }
 write() { bg "$1" write dd if=/dev/zero of=/dev/vg/data bs=4k seek="$2" count=1 oflag=direct; }
 
-log_format 1	# 840-leg-status.sh covers format 2
-mirror data 48M -R 64k
+log=disk
+mirror data 48M -R 64k --mirrorlog $log
 mirror a-long--name 8M --mirrorlog core
 ctl_says 1 0 '^vg/a-long--name +8 MiB +core' status vg/a-long--name
 ! has vg/data <<< "$ctl_said" || die "not only the one: $ctl_said"
@@ -55,6 +56,7 @@ on 2 dmsetup suspend vg-data_mlog
 ctl_says 2 0 'the log device cannot be read' map
 on 2 dmsetup resume vg-data_mlog
 
+log_is core	# 840-leg-status.sh has the failure of a leg with a disk log
 table=$(part_table data_mimage_1)
 part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
 write 2 0
@@ -69,6 +71,7 @@ part_is 2 data_mimage_1 "$table"
 bg_wait write 90
 health_is 1 in-sync
 
+log_is disk
 table=$(part_table data_mlog)
 part_is 3 data_mlog "0 $(part_sectors data_mlog) error"
 write 3 5000

@@ -8,7 +8,7 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"
 
-N='[0-9]+' SOME='[1-9][0-9]*' PART='[0-9]{1,2}(\.[0-9]{1,2})?' failed=0
+N='[0-9]+' SOME='[1-9][0-9]*' PART='[0-9]{1,2}(\.[0-9]{1,2})?' failed=0 log_type=disk
 list() { local IFS=,; echo "\[$*\]"; }
 client_of() { [[ ,$RIG_MODULE, =~ ,(all|$1), ]] && echo module || echo stock; }
 # member N [STATE [LEG-FAILED [LOG-FAILED]]]
@@ -21,7 +21,11 @@ truth() { if [ "$@" ]; then echo true; else echo false; fi; }
 
 # healthy N: "OBJECT Property=PATTERN" for all that node N shows; what lvm says, where it does.
 healthy() {
-	local n=$1 i lv major minor disks protocol
+	local n=$1 i lv major minor disks protocol state=current format=2
+	if [ $log_type = core ]; then
+		state='' format=0
+		printf 'M %s\n' LogDevice= Log{Disks,Copies}="$(list)"
+	fi
 	protocol=$(get_status "$n" protocol)
 	printf 'Manager %s\n' {,Daemon}"Version=$(cat "$RIG_SRC/VERSION")" State=running \
 		StateReason= Provider=corosync Warning= "NodeId=$n" "NodeName=n$n" Quorate=true \
@@ -39,18 +43,19 @@ healthy() {
 			case $lv in
 			data) printf 'M %s\n' "Major=$major" "Minor=$minor" ;;
 			*_mlog) printf 'M %s\n' "LogDevice=$major:$minor" "LogDisks=$disks" \
-				"LogCopies=$(list "\(2 $lv $disks  0 0\)")" ;;
+				"LogCopies=$(list "\(2 $lv $disks current $N 0\)")" ;;
 			*) printf "M/Leg/${lv: -1} %s\n" Mirror=M "Index=${lv: -1}" Health=ok \
-				"Name=$lv" "Major=$major" "Minor=$minor" "Disks=$disks" State= \
-				{StateSince,MissedBytes,UnreachableFrom}=0 NeedsFullCopy=false ;;
+				"Name=$lv" "Major=$major" "Minor=$minor" "Disks=$disks" \
+				"State=$state" "StateSince=$N" {MissedBytes,UnreachableFrom}=0 \
+				NeedsFullCopy=false ;;
 			esac
 		done
 	printf 'M %s\n' "Uuid=$(get_status "$n" log)" Name=vg/data DmName=vg-data Health=in-sync \
 		State=active StateReason= "Warnings=$(list)" SizeBytes=$((200 << 20)) \
 		RegionSizeBytes=$((512 << 10)) RegionCount=400 SyncKnown=true InSync=true \
 		SyncPercent=100 InSyncRegions=400 OutOfSyncBytes=0 "Legs=$(list M/Leg/{0,1})" \
-		LogType=disk LogHealth=ok 'Coordinator=[123]' LogFormat=1 "Advice=$(list)" \
-		{Degraded,CommitWaiting}=false {CommitWaitsFor,CutOffNode}=0 \
+		LogType=$log_type LogHealth=ok 'Coordinator=[123]' LogFormat=$format \
+		"Advice=$(list)" {Degraded,CommitWaiting}=false {CommitWaitsFor,CutOffNode}=0 \
 		"Members=$(list "$(member 1)" "$(member 2)" "$(member 3)")" "Claims=$(list)" \
 		"Copiers=\[(\([123] $SOME 0\),?)*\]" ResyncPaused=false ResyncRateLimit=0 \
 		ResyncRate=0 ResyncSecondsLeft=0 Job=/ RecoveryWait{Cause,Reason,Remedy}=
@@ -118,9 +123,8 @@ resync="$started $finished( Completed Job true)?"
 all='1 2 3'
 
 for n in $all; do dbus_up "$n"; done
-log_format 1	# 840-leg-status.sh covers format 2
 throttle 1
-mirror data 200M -R 512k
+mirror data 200M -R 512k --mirrorlog $log_type
 for n in $all; do wait_for 20 "a job on node $n" dbus_shows "$n" 'M Job=Job'; done
 part 'a claim is shown' dbus_shows 1 "M Claims=.*\([123] $N $SOME true\).*"
 path=$(dbus_mirror 1 vg/data)
@@ -158,40 +162,21 @@ part 'a dump' eval "dbus_call 2 $path Dump | has -F name=vg-data"
 on 2 dmsetup suspend --noflush vg-data
 state suspended 2 'M Health=stopped' 'M State=idle' 'M '{SyncKnown,InSync}=false \
 	'M '{SyncPercent,InSyncRegions,Coordinator}=0 "M Members=$(list)" \
-	M/Leg/{0,1}' Health=unknown'
+	M/Leg/{0,1}' '{Health=unknown,State=} "M LogCopies=.*"
 on 2 dmsetup resume vg-data
 state resumed "$all"
 
 # clvmd would have the table loaded anew at once, and again and again: the state is to stand still.
 but_2() { list "$(member 1 '(active|needs-resume)')" "$(member 2 "$@")" \
 	"$(member 3 '(active|needs-resume)')"; }
-table=$(part_table data_mimage_1)
-on_all pkill -STOP -x clvmd
-part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
-bg 2 leg-write "${write[@]}" seek=1000
-leg=("${unsynced[@]}" 'M Health=leg-failed' "M Members=$(but_2 leg-failed true)"
-	'M RecoveryWait'{Cause=leg-failed,Reason=n2.+,Remedy=.+})
-[ "$RIG_MODULE" = all ] || leg+=("M Warnings=$(list 'recovery waits for clvmd on n[123]')")
-# A node can claim the region of the failed write before it hears of the failure.
-maybe=("${job[@]}")
-state 'leg failed' 2 "${leg[@]}" 'M/Leg/1 Health=write-failed' "M/Leg/1 Disks=$(list)"
-state 'leg failed' '1 3' "${leg[@]}"
-maybe=() rest=$resync
-! dbus_signals 2 | has "$started" || rest=${resync#"$started "}
-signals 'leg failed' "$all" "($started )?LegFailed M vg/data 2 n2( $started)?"
-part_is 2 data_mimage_1 "$table"
-on_all pkill -CONT -x clvmd
-bg_wait leg-write 60
-state 'leg back' "$all"
-signals 'leg back' "$all" "$rest"
-
 table=$(part_table data_mlog)
 on_all pkill -STOP -x clvmd
 part_is 2 data_mlog "0 $(part_sectors data_mlog) error"
 bg 2 log-write "${write[@]}" seek=20000
 log=('M Health=log-failed' 'M LogHealth=failed' "M Members=$(but_2 log-failed false true)")
 state 'log failed' 2 "${log[@]}" "M LogDisks=$(list)" 'M State=failed' \
-	'M StateReason=log device failed' "M LogCopies=$(list "\(2 data_mlog $(list)  0 0\)")"
+	'M StateReason=log device failed' \
+	"M LogCopies=$(list "\(2 data_mlog $(list) current $N 0\)")"
 state 'log failed' '1 3' "${log[@]}"
 signals 'log failed' "$all" 'LogFailed M vg/data 2 n2'
 part_is 2 data_mlog "$table"
@@ -251,5 +236,34 @@ state 'node back' "$all"
 on 1 lvremove -y vg/data
 state removed "$all" '-M(/.*)?' "Manager Mirrors=$(list)"
 signals removed "$all" ''
+
+# With a core log, a leg has no state, and its failure holds the writes.
+log_type=core
+mirror data 200M -R 512k --mirrorlog core
+wait_sync vg/data
+for n in $all; do healthy "$n" > "$RIG_DIR/healthy$n"; done
+state 'core log' "$all"
+for n in $all; do dbus_forget "$n"; done
+table=$(part_table data_mimage_1)
+on_all pkill -STOP -x clvmd
+part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
+bg 2 leg-write "${write[@]}" seek=1000
+leg=("${unsynced[@]}" 'M Health=leg-failed' "M Members=$(but_2 leg-failed true)"
+	'M RecoveryWait'{Cause=leg-failed,Reason=n2.+,Remedy=.+})
+[ "$RIG_MODULE" = all ] || leg+=("M Warnings=$(list 'recovery waits for clvmd on n[123]')")
+# A node can claim the region of the failed write before it hears of the failure.
+maybe=("${job[@]}")
+state 'leg failed' 2 "${leg[@]}" 'M/Leg/1 Health=write-failed' "M/Leg/1 Disks=$(list)"
+state 'leg failed' '1 3' "${leg[@]}"
+maybe=() rest=$resync
+! dbus_signals 2 | has "$started" || rest=${resync#"$started "}
+signals 'leg failed' "$all" "($started )?LegFailed M vg/data 2 n2( $started)?"
+part_is 2 data_mimage_1 "$table"
+on_all pkill -CONT -x clvmd
+bg_wait leg-write 60
+state 'leg back' "$all"
+signals 'leg back' "$all" "$rest"
+
+on 1 lvremove -y vg/data
 dbus_down
 [ $failed = 0 ] || die "not all is as it should be"

@@ -18,7 +18,8 @@ seen() { # seen NODE [OPTION]
 	local attr percent health kernel
 	IFS=', ' read -r attr percent health <<< "$(on "$1" "$lvs_line ${2-} 2> /dev/null")"
 	[[ $percent != ?.* && $percent != ??.* ]] || percent=less
-	kernel=$(on "$1" 'dmsetup status vg-data 2> /dev/null' | awk '{ print $9, $13 }') || :
+	kernel=$(on "$1" 'dmsetup status vg-data 2> /dev/null' |
+		awk '{ print $9, (NF < 13 ? "-" : $13) }') || :
 	echo "${attr/o/-} ${percent:--} ${health:--} ${kernel:-- -}"
 }
 is_seen() { # is_seen STATE NODE [OPTION]
@@ -72,6 +73,8 @@ is_back() { # is_back DISK PART TABLE
 	part_is "1 2 3" "$2" "$3"
 	for n in 1 2 3; do bg_wait "dd$n" 120; done
 	wait_sync vg/data
+	[ -n "$(get_lv 1 vg/data mirror_log)" ] ||
+		on 1 lvconvert --mirrorlog disk vg/data /dev/ubdc
 	shows 'in sync' "1 2 3"
 }
 parts_are() { # parts_are FIELD VALUES: of both legs and the log
@@ -94,9 +97,8 @@ on 1 cmirrorctl leg online /dev/ubdb
 shows 'in sync' "1 2 3"
 on 1 lvremove -y vg/data
 
-log_format 1
 throttle 1
-on 1 lvcreate -y -m1 -L 160M -R 64k -n data vg /dev/ubda /dev/ubdb /dev/ubdc
+on 1 lvcreate -y -m1 -L 160M -R 64k --mirrorlog disk -n data vg /dev/ubda /dev/ubdb /dev/ubdc
 shows resyncing "1 2 3"
 parts_are lv_attr Iwi---m---,Iwi---m---,lwi-aom---
 throttle 100
@@ -108,6 +110,7 @@ on 2 lvchange -aln vg/data
 shows 'not active on this node' 2
 on 2 lvchange -aly vg/data
 
+on 1 lvconvert --mirrorlog core vg/data
 leg=$(part_table data_mimage_1)
 breaks 2 data_mimage_1
 write_on 2
@@ -120,7 +123,7 @@ write_on "1 3"
 shows 'leg fails on all nodes' "1 2 3"
 label_goes /dev/ubdb
 shows "leg's PV is missing" "1 2 3"
-parts_are lv_health_status ,partial,
+parts_are lv_health_status ,partial
 is_back /dev/ubdb data_mimage_1 "$leg"
 
 log=$(part_table data_mlog)

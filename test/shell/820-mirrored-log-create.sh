@@ -22,13 +22,6 @@ creates ab/c -m1 -l100%FREE vg
 creates ab/ab -m1 -l100%FREE --mirrorlog mirrored vg
 check_refusal 1 'no room' lvcreate -m1 -l2 --mirrorlog mirrored -n data vg \
 	/dev/mapper/{a:0-1,b:0-1,c:0}
-log_format 1
-check_refusal 1 'log format 2' lvcreate -m1 -l2 --mirrorlog mirrored -n data vg
-creates ab/c -m1 -l2 vg
-log_format 2
-# clvmd reads the setting every two seconds.
-wait_for 20 "log format 2" on 1 lvcreate -qq -an -m1 -l2 --mirrorlog mirrored -n data vg
-on 1 lvremove -qq -f vg/data
 
 gives a/ lvcreate -y -l2 -n data vg
 stamp kept

@@ -258,6 +258,10 @@ static bool play_setting(struct trace *t, const struct line *l)
 		t->is_mirrored = true;
 	else if (!strcmp(cmd, "logapart"))
 		t->has_log_apart = true;
+	else if (!strcmp(cmd, "singlelog"))
+		t->has_single_log = true;
+	else if (!strcmp(cmd, "writes"))
+		t->writes_until_cut = (uint32_t)number(l, 1);
 	else if (!strcmp(cmd, "pushes"))
 		t->shows_pushes = true;
 	else if (!strcmp(cmd, "gen"))

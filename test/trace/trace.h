@@ -24,6 +24,7 @@
  *	spoil sb0|sb1|classic|oos|slotN	a byte of it flips
  *	later sb0|sb1		a later version of cmirror wrote it
  *	blank			the log device is another one, all zero
+ *	writes NUMBER		that log write and all later ones are lost; with 0, none is
  *	lock free		the oos lock: its owner has been fenced
  *	nosync | gen GEN | core	from now on tables are made so
  *	short REGIONS		of daemons that start from now on: a longer claim is a long one
@@ -57,6 +58,7 @@
  *
  * After "mirrored", tables have log format 2 with two legs and two log copies; LEGS is a mask.
  * After "logapart" too, B is only a log copy, and the second data leg has the mask 4 and no log.
+ * After "singlelog" instead, the only log has the mask 4, and is the device of earlier tables.
  *
  *	cut N LEGS		N's requests to these log copies fail
  *	error lag reach offline online N LEGS	the events of these names

@@ -70,7 +70,8 @@ struct trace {
 	uint32_t owner;			/* of the oos lock; 0 = nobody */
 	uint64_t now_ms;
 	uint64_t region_count;
-	bool is_nosync, is_core, is_mirrored, has_log_apart, shows_pushes;
+	bool is_nosync, is_core, is_mirrored, has_log_apart, has_single_log, shows_pushes;
+	uint32_t writes_until_cut;	/* plus one; 0 = no power cut is planned */
 	uint32_t gen;			/* 0 = tables do not say */
 	uint32_t short_regions;		/* of a claim; 0 = as cmirrord has it */
 	struct disk_geom geom;

@@ -9,8 +9,11 @@ static const struct leg_set *legs_of(const struct trace *t)
 {
 	static const struct leg_set
 		paired = { .count = 2, .images = 3, .logs = 3, .id = { 10, 11 } },
-		apart = { .count = 3, .images = 5, .logs = 3, .id = { 10, 11, 12 } };
+		apart = { .count = 3, .images = 5, .logs = 3, .id = { 10, 11, 12 } },
+		single = { .count = 3, .images = 3, .logs = 4, .id = { 10, 11, 12 } };
 
+	if (t->has_single_log)
+		return &single;
 	return t->has_log_apart ? &apart : &paired;
 }
 

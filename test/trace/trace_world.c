@@ -543,16 +543,24 @@ void trace_late(struct trace *t, uint32_t nodeid)
 	}
 }
 
+static bool write_lands(struct trace *t)
+{
+	if (t->writes_until_cut == 1)
+		return false;
+	t->writes_until_cut -= t->writes_until_cut != 0;
+	return true;
+}
+
 static void dio_end(struct trace_node *n, const struct trace_dio *d, int result)
 {
 	struct cmn_event ev = { .type = CMN_EV_DISK_DONE, .log = n->log };
-	uint8_t *dev = d->leg ? n->t->second_dev : n->t->dev;
+	uint8_t *dev = d->leg == 1 ? n->t->second_dev : n->t->dev;
 
 	if (n->cut & leg_bit(d->leg))
 		result = -EIO;
-	if (d->is_write && !result)
+	if (d->is_write && !result && write_lands(n->t))
 		memcpy(dev + d->off, d->buf, DISK_PAGE_BYTES);
-	else if (!result)
+	else if (!d->is_write && !result)
 		memcpy(d->buf, dev + d->off, DISK_PAGE_BYTES);
 	ev.id = d->id;
 	ev.result = result;

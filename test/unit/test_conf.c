@@ -42,6 +42,9 @@ static void test_accepted(void)
 		IS_INT(read_bytes(ninety[i], strlen(ninety[i]), &conf, &err), 0, "text %zu", i);
 		IS_U64(conf.repair_delay_s, 90, "means 90 %s", err.text);
 	}
+	OK(!conf.has_log_format, "nothing to warn of");
+	IS_INT(read_bytes("log_format = 1", 14, &conf, &err), 0, "a key of earlier releases");
+	OK(conf.has_log_format, "is noted for the warning");
 }
 
 static void test_refused(void)
@@ -62,8 +65,6 @@ static void test_refused(void)
 		{ "client = \"auto\n", "line 1: the closing \" is missing" },
 		{ "client = [auto\n", "line 1: the closing ] is missing" },
 		{ "clvmd {\nrepair_delay = 90\n", "line 1: the closing } is missing" },
-		{ "log_format = 0", "line 1: log_format: must be 1 or 2" },
-		{ "log_format = 3", "line 1: log_format: must be 1 or 2" },
 		{ "preferred_pv_tag = \"site a\"", "line 1: preferred_pv_tag: must be one" },
 		{ "preferred_pv_tag = [\"a\", \"b\"]", "line 1: preferred_pv_tag: must be one" },
 		{ "}\nrepair_delay = 90\n", "line 1: a key is missing" },

@@ -680,8 +680,8 @@ static void test_legs(void)
 	finds("!health", "east -> restore it");
 	ANSWERS(ALARMS, 0, "alarm=duplicate-pv\nlv=vg\ntext=a clone\nremedy=hide it");
 	finds("?mirrors", "vg: a clone -> hide it");
-	EDIT(CLVMD, "parked=0", "log_format=1\nformat_reason=n2 is too old");
-	finds("?logs", "uses log format 1, so its writes wait when a leg fails: n2 is too old");
+	EDIT(CLVMD, "parked=0", "log_format=1");
+	finds("?logs", "uses log format 1, so its writes wait when a leg fails -> deactivate it");
 	STUCK(LEGS);
 	finds("?mirrors", "cannot examine the legs");
 	ANSWERS(WITNESS, 1, "Read-only file system\n");

@@ -15,6 +15,8 @@
 #include "test/lib/tap.h"
 #include "test/unit/metadata.h"
 
+#define LEG_ARGS "images=2 ids=010017a4,d39f1a82,fc1beab6 logs=-,-,254:0"
+
 static void disk_mirror(const char *text)
 {
 	struct mir_devs devs = { .leg = { { 254, 1 }, { 254, 2 } }, .log = { 254, 0 } };
@@ -52,16 +54,16 @@ static void disk_mirror(const char *text)
 	IS_U64(m->leg[0].seg_count, 1, "one segment");
 	IS_U64(m->leg[0].seg[0].area[0].off_sect, 2048, "where the kernel's table had it");
 	IS_STR(m->leg[0].seg[0].area[0].pv_device, "/dev/ubda", "device");
-	mir_line_build(m, &devs, 3, MIR_CLIENT_STOCK, line);
+	mir_line_build(m, &devs, MIR_CLIENT_STOCK, line);
 	(void)snprintf(want, sizeof(want),
-		       "userspace 7 %s integrated_flush clustered-disk 254:0 4096 gen=3 "
-		       "legs=%016llx 2 254:1 0 254:2 0 1 handle_errors",
+		       "userspace 10 %s integrated_flush clustered-disk 254:0 4096 gen=2 "
+		       "legs=%016llx " LEG_ARGS " 2 254:1 0 254:2 0 1 handle_errors",
 		       m->log.dm_uuid, (unsigned long long)mir_legs_hash(m));
 	IS_STR(line, want, "table line");
-	mir_line_build(m, &devs, 3, MIR_CLIENT_MODULE, line);
+	mir_line_build(m, &devs, MIR_CLIENT_MODULE, line);
 	(void)snprintf(want, sizeof(want),
-		       "cmirror-disk 5 %s 254:0 4096 gen=3 legs=%016llx 2 254:1 0 254:2 0 "
-		       "1 handle_errors",
+		       "cmirror-disk 8 %s 254:0 4096 gen=2 legs=%016llx " LEG_ARGS " 2 254:1 0 "
+		       "254:2 0 1 handle_errors",
 		       m->log.dm_uuid, (unsigned long long)mir_legs_hash(m));
 	IS_STR(line, want, "table line with the module");
 	mir_free(m);
@@ -82,20 +84,20 @@ static void core_mirror(const char *text)
 	IS_STR(m->log_uuid, m->dm_uuid, "the log is named by the mirror");
 	IS_U64(m->leg_count, 3, "legs");
 	IS_U64(m->leg[2].seg[0].area[0].off_sect, 10240, "offset on the third");
-	mir_line_build(m, &devs, 1, MIR_CLIENT_STOCK, line);
+	mir_line_build(m, &devs, MIR_CLIENT_STOCK, line);
 	(void)snprintf(want, sizeof(want),
 		       "userspace 6 %s integrated_flush clustered-core 4096 gen=1 "
 		       "legs=%016llx 3 254:4 0 254:5 0 254:6 0 1 handle_errors",
 		       m->dm_uuid, (unsigned long long)mir_legs_hash(m));
 	IS_STR(line, want, "table line");
-	mir_line_build(m, &devs, 1, MIR_CLIENT_MODULE, line);
+	mir_line_build(m, &devs, MIR_CLIENT_MODULE, line);
 	(void)snprintf(want, sizeof(want),
 		       "cmirror-core 4 %s 4096 gen=1 legs=%016llx 3 254:4 0 254:5 0 254:6 0 "
 		       "1 handle_errors",
 		       m->dm_uuid, (unsigned long long)mir_legs_hash(m));
 	IS_STR(line, want, "table line with the module");
 	m->is_synced = true;
-	mir_line_build(m, &devs, 1, MIR_CLIENT_MODULE, line);
+	mir_line_build(m, &devs, MIR_CLIENT_MODULE, line);
 	(void)snprintf(want, sizeof(want), "cmirror-core 5 %s 4096 nosync gen=1 ", m->dm_uuid);
 	OK(!strncmp(line, want, strlen(want)), "one that is in sync says so: %s", line);
 	mir_free(m);

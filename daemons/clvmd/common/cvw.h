@@ -74,7 +74,7 @@ enum cvw_verb { CVW_ACTIVATE = 1, CVW_DEACTIVATE, CVW_REFRESH, CVW_INITLOG, CVW_
 /* OP ACTIVATE: the command's mode replaces that of lvm.conf. */
 #define CVW_F_DEGRADED	4u
 #define CVW_F_COMPLETE	8u
-#define CVW_F_REFORMAT	8u	/* OP CHANGE: resume with the cluster's log format */
+#define CVW_F_REFORMAT	8u	/* OP CHANGE from release 0.4.0: to the other log format */
 #define CVW_F_EMPTY	8u	/* OP INITLOG: the mirror is new, and holds no data */
 #define CVW_F_KNOWN	15u
 

@@ -34,9 +34,6 @@
 #define WORK_LINE_PARKED "parked"
 #define WORK_LINE_REPORT "report "	/* followed by a piece of this node's packed report */
 #define WORK_LINE_DEVICE "device "	/* followed by an entry of device_limits.h */
-#define LOG_FORMAT_UNKNOWN 0U	/* no node objects to format 2, but some have not answered */
-#define LOG_FORMAT_PRESUMED 3U	/* the same, and no node has ever objected */
-#define WORK_LINE_FORMAT "format "	/* followed by "FORMAT CONFIGURED_NODES REASON" */
 
 /*
  * The monitor's lines and orders are "WORD NUMBER [DM_UUID]". A job for the main loop is a line

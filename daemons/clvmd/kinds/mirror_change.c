@@ -11,7 +11,6 @@
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/worker/client_choice.h"
-#include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "daemons/clvmd/worker/pin.h"
@@ -35,7 +34,6 @@ static struct {
 	struct mir_live before;
 	uint64_t before_sect;
 	enum mir_client client;
-	uint32_t log_format;		/* of the next table, if its log leaves a choice */
 	struct act act;
 } change;
 
@@ -125,8 +123,6 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 		    work_check_log_members(w, &s, err) : work_check_view(w, &s, err);
 	if (r)
 		return r;
-	if (!change.t->is_scan)
-		log_format_announce(&s, w->is_local_provider);
 	/* A log at rest does not say. */
 	change.has_passed_by = s.has_passed_by || was_parked();
 	change.client = choice.client;	/* the leader judges the obstacle (work_limits.h) */
@@ -227,11 +223,6 @@ static int note_changing(struct work *w, struct cm_errmsg *err)
 		work_record_fill(w->mir, false, &rec);
 	rec.phase = RECORD_CHANGING;
 	rec.is_exclusive = change.is_exclusive;
-	change.log_format = log_format_of(&change.before);
-	if (!change.log_format || (w->is_reformat && w->cluster_format))
-		change.log_format = w->cluster_format == LOG_FORMAT_PRESUMED ? 2 :
-				    w->cluster_format;
-	rec.log_format = change.log_format;
 	if (w->is_sync && lacks_first_leg(w))
 		record_give_up(w->dm_uuid, w->mir->leg[0].uuid);
 	else if (!was_parked())
@@ -393,7 +384,7 @@ static void record_renew(const struct mir *mir, const struct mir_live *live)
 	rec.is_exclusive = change.is_exclusive;
 	rec.rollback = change.t->record.phase ? change.t->record.rollback : RECORD_ROLLBACK_NONE;
 	rec.phase = RECORD_ACTIVE;
-	rec.log_format = log_format_of(live);
+	rec.log_format = mir_live_log_format(live);
 	record_reload_set(mir->dm_uuid, NULL);
 	if (record_write(&rec, &err))
 		work_say("log %s", err.text);
@@ -435,7 +426,6 @@ static int tables_resume(struct act *act, struct cm_errmsg *err)
 {
 	struct pin pin = { .table = &act->table, .cookie = &act->cookie,
 			   .timeout_ms = PIN_WAIT_MS };
-	uint32_t format;
 	int r;
 
 	act->allows_missing = act->mir->log_count > 1;
@@ -443,12 +433,11 @@ static int tables_resume(struct act *act, struct cm_errmsg *err)
 	r = act_log_reshape(act, err);
 	if (r)
 		return r;
-	format = log_format_for(act->mir, &act->devs, change.log_format);
-	if (format == 2) {
+	if (act->mir->has_log) {
 		act->allows_missing = true;
 		act->keeps_lost = false;
 	}
-	r = act_reshape(act, format, change.client, err);
+	r = act_reshape(act, change.client, err);
 	pin.missing = act_missing_legs(act);
 	pin.is_log_new = strcmp(change.before.log_uuid, act->mir->log_uuid) != 0;
 	if (!r)
@@ -506,7 +495,6 @@ static int recover(struct transaction *t, struct cm_errmsg *err)
 {
 	int r = probe(t, err);
 
-	change.log_format = t->record.log_format;
 	return r ? r : suspend_unpinned(t->w, err);
 }
 

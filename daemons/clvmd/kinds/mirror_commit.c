@@ -634,7 +634,7 @@ static int change_metadata(struct work *w, struct before *before, struct cm_errm
 	if (w->mir->seqno == before->seqno && (r || w->change.op != CHANGE_RESYNC)) {
 		log_restore(w, &before->oos);
 		/* -ECANCELED: nothing was to be done */
-		return r || commit.is_behind || w->is_reformat ? r : -ECANCELED;
+		return r || commit.is_behind ? r : -ECANCELED;
 	}
 	if (r)
 		work_say("line %s", err->text);

@@ -11,7 +11,6 @@
 #include "daemons/clvmd/transaction/mirror_up.h"
 #include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/client_choice.h"
-#include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
 #include "lib/activate/leftover.h"
 #include "lib/daemon/legs_ctl.h"
@@ -42,7 +41,7 @@ static int record_publish(struct record *record, const struct mir_live *live, st
 	int r;
 
 	record->phase = RECORD_ACTIVE;
-	record->log_format = log_format_of(live);
+	record->log_format = mir_live_log_format(live);
 	r = record_write(record, err);
 	work_say("mirror 0 %s %s %s", record->vg, record->lv, record->dm_uuid);
 	return r;
@@ -69,12 +68,12 @@ static int mirror_try(const struct mir_snapshot *snapshot, const struct work *ac
 		      const char *force, uint32_t *cookie, struct cm_errmsg *err)
 {
 	struct work w = {
-		.mir = snapshot->mirror, .cluster_format = 2,
+		.mir = snapshot->mirror,
 		.mode = activation ? activation->mode : "degraded",
 		.is_auto = activation && activation->is_auto,
 		.force = force,
 	};
-	struct mirror_up up = { .is_daemon_old = false };
+	struct mirror_up up = { .client = MIR_CLIENT_STOCK };
 	struct mirror_table table;
 	struct record record;
 	int r;

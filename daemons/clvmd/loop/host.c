@@ -10,6 +10,7 @@
 
 #include "base/release.h"
 #include "daemons/clvmd/loop/host_notice.h"
+#include "daemons/clvmd/loop/older_format.h"
 #include "lib/daemon/lg.h"
 
 #define SEND_ROOM_BYTES	16384u	/* left in the queue for operations while we announce */
@@ -24,7 +25,7 @@ static void send_hello(struct host *h)
 
 	memcpy(msg.text, h->about, sizeof(msg.text));
 	host_send(h, &msg);
-	format_announce(h);
+	notice_send(h, "format", 0, FORMAT_OFFER);
 	h->is_hello_due = false;
 }
 
@@ -308,7 +309,6 @@ void host_tick(void *ctx, uint64_t now_ms)
 	repair_tick(h, now_ms);
 	sweep_tick(h, now_ms);
 	monitor_tick(h);
-	format_tick(h, now_ms);
 	request_tick(h, now_ms);
 	commands_expire(h);
 	loop_timer_set(h->loop, &h->tick, now_ms + HOST_TICK_MS);

@@ -12,7 +12,7 @@
  *	host_sweep.c what a change has left that was cut short
  *	host_lock.c  locks of the whole cluster on one mirror
  *	host_alone.c a mirror taken down here while there is no quorum
- *	host_format.c the log format that all nodes accept
+ *	older_format.c members of release 0.4.0 that could use log format 1
  *	host_monitor.c the monitor, and its jobs that need the cluster
  *	host_command.c commands that one node runs for another
  *	host_request.c requests that every node carries out on its own
@@ -44,7 +44,6 @@
 #include "daemons/clvmd/common/record.h"
 #include "daemons/clvmd/loop/child.h"
 #include "daemons/clvmd/loop/host_command.h"
-#include "daemons/clvmd/loop/host_format.h"
 #include "daemons/clvmd/loop/host_request.h"
 #include "daemons/clvmd/loop/host_survey.h"
 #include "lib/cluster/clu.h"
@@ -104,11 +103,8 @@ struct change {
 	char lines[8192];		/* that it printed, each with its NUL; more is cut off */
 };
 
-/* For the part of the host that started an operation. Either may be NULL. */
-struct op_hooks {
-	void (*succeeded)(struct host *h, struct op *op);	/* may take over op->conn */
-	void (*ended)(struct host *h, const struct op *op, int code, const char *text);
-};
+/* Tells the part of the host that started an operation. */
+typedef void op_ended_fn(struct host *h, const struct op *op, int code, const char *text);
 
 struct op {
 	enum op_state state;
@@ -119,7 +115,7 @@ struct op {
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
 	char top[CVW_DM_UUID_BYTES];	/* whose operation lock it takes: a store's origin */
 	struct ctl_conn *conn;		/* NULL: our own idea */
-	struct op_hooks hooks;
+	op_ended_fn *ended;		/* may be NULL */
 	bool is_quiet;			/* a failure was told before: not again */
 	uint64_t deadline_ms;
 	const char *access, *own;	/* as in struct op_ask */
@@ -140,9 +136,11 @@ struct part {
 	uint64_t op;
 	uint32_t leader;
 	uint8_t verb;
+	bool is_on_all_nodes, is_reformat;
 	bool is_undo_asked, was_skipped;
+	bool is_absent;		/* a change: the LV is not active here */
 	bool is_left;		/* nobody waits for its end, and nobody will say "end" */
-	struct cm_errmsg refusal;	/* of a prepared activation, which is being undone */
+	struct cm_errmsg refusal;	/* of prepared work, which is being undone */
 	bool is_resuming;	/* a change: the metadata have been changed */
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
 	struct child child;
@@ -154,12 +152,6 @@ struct alone {			/* free when it has no host */
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES], dm_uuid[CVW_DM_UUID_BYTES];
 	uint64_t deadline_ms;		/* of the answer; the worker may take longer */
 	struct child child;
-};
-
-/* What is tried again ever more rarely. */
-struct host_pace {
-	uint64_t next_ms;		/* not before */
-	uint32_t wait_ms;		/* how long that was after the last time */
 };
 
 struct mirror {			/* known in the cluster; free when it is nobody's */
@@ -177,8 +169,7 @@ struct mirror {			/* known in the cluster; free when it is nobody's */
 		uint64_t extents;
 	} node[HOST_NODES_MAX];
 	uint64_t extents;		/* of the record; 0 during a change */
-	uint32_t log_format, log_count;	/* likewise */
-	struct host_pace upgrade;
+	uint32_t log_format;		/* likewise */
 	uint64_t retry_at_ms;		/* wanted here: try then; 0 = not wanted */
 	bool was_retry_told;
 	bool was_refresh_told;		/* that one of our own idea could not be done */
@@ -217,7 +208,7 @@ struct peer {			/* a member that has said HELLO in this view */
 	uint16_t proto_min, proto_max;
 	bool is_refused;	/* its release is too old or too new */
 	char about[CVW_TEXT_BYTES];
-	char format_offer[FORMAT_OFFER_BYTES];
+	char format_offer[128];	/* older_format.h */
 };
 
 struct host {
@@ -236,8 +227,6 @@ struct host {
 	uint32_t announced;		/* mirrors announced in this view; HOST_MIRRORS_MAX = all */
 	bool is_hello_due;
 	char about[CVW_TEXT_BYTES];	/* for our HELLO: about.h */
-	char format_offer[FORMAT_OFFER_BYTES];
-	uint64_t upgrade_at_ms;
 	uint32_t peer_count;
 	uint64_t last_hello_ms;
 	struct peer peer[HOST_NODES_MAX];	/* by node id */
@@ -327,7 +316,7 @@ struct op_ask {
 	const char *vg, *lv;
 	const char *dm_uuid;		/* NULL: read the metadata */
 	struct ctl_conn *conn;		/* NULL: none */
-	struct op_hooks hooks;
+	op_ended_fn *ended;		/* may be NULL */
 	bool is_quiet;			/* no line in the journal when it fails */
 	bool is_sole;			/* an activation, unless another node runs the LV */
 	bool is_autostart;		/* an activation, unless autostart.h excludes the LV */

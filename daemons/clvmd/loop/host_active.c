@@ -52,7 +52,6 @@ static void mirror_update(struct host *h, const char *dm_uuid)
 	m->is_running = is_mine && rec.phase != RECORD_CHANGING;
 	m->extents = m->is_running ? rec.extents : 0;
 	m->log_format = m->is_running ? rec.log_format : 0;
-	m->log_count = m->is_running ? rec.log_count : 0;
 	m->is_parked &= is_mine && !m->is_running;
 	has_resumed = m->is_running && !was_running;
 	m->is_mine_all = is_mine && rec.is_all;

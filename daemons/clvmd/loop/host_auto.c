@@ -70,7 +70,7 @@ static void auto_op_ended(struct host *h, const struct op *op, int code, const c
 static void try_now(struct host *h, struct mirror *m, uint64_t now_ms)
 {
 	struct op_ask ask = { .verb = CVW_ACTIVATE, .flags = CVW_F_AUTO, .vg = m->vg, .lv = m->lv,
-			      .dm_uuid = m->dm_uuid, .hooks.ended = auto_op_ended };
+			      .dm_uuid = m->dm_uuid, .ended = auto_op_ended };
 	struct cm_errmsg err;
 
 	m->retry_at_ms = 0;

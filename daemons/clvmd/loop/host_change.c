@@ -87,7 +87,6 @@ static int args_build(const struct change *c, struct commit_args *a, const char 
 		arg_build(a->lost, sizeof(a->lost), "lost", c->lost),
 		arg_build(a->missing, sizeof(a->missing), "missing", c->missing),
 		arg_build(a->limits, sizeof(a->limits), "limits", c->limits),
-		op->flags & CVW_F_REFORMAT ? "reformat=1" : "reformat=0",
 		view_build(a->view, sizeof(a->view), op),
 		arg_build(a->request, sizeof(a->request), "change", ""),
 		c->was_whole ? "whole=1" : "whole=0",

@@ -292,7 +292,7 @@ static void on_change_set(struct host *h, struct ctl_conn *conn, const struct ct
 
 static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *req, uint8_t verb)
 {
-	struct op_ask ask = { .verb = verb, .conn = conn, .hooks.succeeded = format_after_refresh };
+	struct op_ask ask = { .verb = verb, .conn = conn };
 	const struct mirror *m;
 	struct cm_errmsg err;
 	int r = ask_fill(req, &ask, &err);
@@ -354,7 +354,8 @@ static void put_mirror(struct host *h, struct ctl_conn *conn, const struct mirro
 	ctl_put(conn, "parked", "%d", m->is_parked);
 	if (m->awaits_rollback)
 		ctl_put(conn, "rollback", "1");
-	format_put(h, conn, m);
+	if (m->log_format)
+		ctl_put(conn, "log_format", "%u", m->log_format);
 	if (m->is_mine && record_reload_is_due(m->dm_uuid, &stuck) && *stuck.text)
 		ctl_put(conn, "note", "%lld %s", (long long)time(NULL), stuck.text);
 	else if (*m->note)
@@ -395,7 +396,6 @@ static void on_status(struct host *h, struct ctl_conn *conn)
 	ctl_put(conn, "members", "%s", members);
 	ctl_put(conn, "settled", "%d", h->peer_count == h->view.member_count &&
 		loop_now_ms(h->loop) > h->last_hello_ms + ANNOUNCE_MS);
-	format_put(h, conn, NULL);
 	if (*h->refused)
 		ctl_put(conn, "warning", "%s", h->refused);
 	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++)

@@ -45,7 +45,7 @@ static void refresh_ended(struct host *h, const struct op *op, int code, const c
 static bool refresh_start(struct host *h, struct mirror *m, bool is_optional)
 {
 	struct op_ask ask = { .verb = CVW_REFRESH, .vg = m->vg, .lv = m->lv, .dm_uuid = m->dm_uuid,
-			      .is_quiet = m->was_refresh_told, .hooks.ended = refresh_ended };
+			      .is_quiet = m->was_refresh_told, .ended = refresh_ended };
 	struct cm_errmsg err;
 
 	(void)is_optional;
@@ -162,8 +162,6 @@ static void on_line(void *ctx, char *line)
 		lg_warn("%s", line);
 	else if (!strcmp(word, "info"))
 		lg_info("%s", line);
-	else if (!strcmp(word, "format"))
-		format_offer_set(h, line);
 	else if (!strcmp(word, MONITOR_LINE_CMIRRORD))
 		cmirrord_seen(h, *line == '1');
 	else if (strlen(line) > 2 && cvw_dm_uuid_is_valid(line + 2))

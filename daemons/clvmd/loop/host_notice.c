@@ -8,10 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-
-
-#define SETTLE_MS	5000U	/* a node that has just joined activates its mirrors first */
-
 void notice_send(struct host *h, const char *kind, uint64_t number, const char *text)
 {
 	struct cvw_msg msg = { .type = CVW_READY, .op = NOTICE_OP };
@@ -50,18 +46,11 @@ void notice_send_device(struct host *h, uint64_t op, const char *entry)
 	notice_send(h, "device", op, entry);
 }
 
-void notice_send_format(struct host *h, const char *offer)
-{
-	notice_send(h, "format", 0, offer);
-}
-
 static void format_receive(struct host *h, uint32_t from, const char *offer)
 {
 	for (struct peer *peer = h->peer; peer < h->peer + h->peer_count; peer++)
 		if (peer->nodeid == from)
 			(void)snprintf(peer->format_offer, sizeof(peer->format_offer), "%s", offer);
-	h->upgrade_at_ms = loop_now_ms(h->loop) + SETTLE_MS;
-	format_remember(h);
 }
 
 static void extents_receive(struct host *h, uint32_t from, uint64_t hash, const char *dm_uuid)

@@ -7,7 +7,7 @@
  *
  *	extents HASH DM_UUID	the sender runs this mirror on these extents (extent_map.h)
  *	device OPERATION ENTRY	before its READY of a change: an entry of device_limits.h
- *	format 0 OFFER		the log format that the sender accepts (host_format.h)
+ *	format 0 OFFER		the log format that the sender accepts (older_format.h)
  *	survey, reporting, report-took, report, late-report	for the cluster view (host_survey.h)
  */
 #ifndef CM_CLVMD_HOST_NOTICE_H
@@ -25,7 +25,6 @@ bool notice_is(const struct cvw_msg *msg, const char *kind, uint64_t *number, co
 
 void notice_send_extents(struct host *h, const struct mirror *m);
 void notice_send_device(struct host *h, uint64_t op, const char *entry);
-void notice_send_format(struct host *h, const char *offer);
 /* Look at a received message. Returns whether it was a notice. */
 bool notice_receive(struct host *h, uint32_t from, const struct cvw_msg *msg);
 

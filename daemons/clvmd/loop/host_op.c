@@ -82,7 +82,7 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 	(void)snprintf(op->vg, sizeof(op->vg), "%s", ask->vg);
 	(void)snprintf(op->lv, sizeof(op->lv), "%s", ask->lv);
 	op->conn = ask->conn;
-	op->hooks = ask->hooks;
+	op->ended = ask->ended;
 	op->access = ask->access;
 	op->own = ask->own;
 	op->is_sole = ask->is_sole;
@@ -315,8 +315,6 @@ static void op_over(struct host *h, struct op *op)
 		return;
 	}
 	if (!failed) {
-		if (op->hooks.succeeded)
-			op->hooks.succeeded(h, op);
 		op_finish(h, op, op->change ? op->change->code : 0,
 			  op->change ? op->change->text : "");
 		return;
@@ -487,8 +485,8 @@ static void op_finish(struct host *h, struct op *op, int code, const char *text)
 		lock_name(HOST_LOCK_OP, ended.top, name);
 		lock_drop(h, name);
 	}
-	if (ended.hooks.ended)
-		ended.hooks.ended(h, &ended, code, text);
+	if (ended.ended)
+		ended.ended(h, &ended, code, text);
 	change_free(&ended);	/* @text may be in it */
 	if (had_lock)
 		queue_advance(h, &ended);

@@ -7,6 +7,7 @@
 
 #include "daemons/clvmd/loop/host.h"
 #include "daemons/clvmd/loop/host_notice.h"
+#include "daemons/clvmd/loop/older_format.h"
 #include "lib/daemon/autostart.h"
 #include "lib/daemon/lg.h"
 
@@ -79,7 +80,7 @@ static int check_node(struct host *h, const struct cvw_msg *msg, struct cm_errms
 static const char *mode_arg(const struct cvw_msg *msg)
 {
 	if (msg->verb == CVW_CHANGE)
-		return msg->flags & CVW_F_REFORMAT ? "reformat=1" : "reformat=0";
+		return "mode=";
 	if (msg->verb == CVW_INITLOG)
 		return msg->flags & CVW_F_EMPTY ? "empty=1" : "empty=0";
 	if (msg->flags & CVW_F_COMPLETE)
@@ -150,7 +151,8 @@ static void part_begin(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		return;
 	}
 	*part = (struct part){ .state = PART_PREPARING, .host = h, .op = msg->op, .leader = from,
-			       .verb = msg->verb };
+			       .verb = msg->verb, .is_on_all_nodes = !msg->target,
+			       .is_reformat = msg->flags & CVW_F_REFORMAT };
 	memcpy(part->dm_uuid, msg->dm_uuid, sizeof(part->dm_uuid));
 	memcpy(part->vg, msg->vg, sizeof(part->vg));
 	memcpy(part->lv, msg->lv, sizeof(part->lv));
@@ -192,15 +194,6 @@ static void orphan_message(struct host *h, struct part *part, uint8_t type)
 	part->state = PART_FREE;
 }
 
-static void go_order(struct part *part)
-{
-	struct cm_errmsg reason;
-	char order[32];
-
-	(void)snprintf(order, sizeof(order), "go 0 %u", format_of_cluster(part->host, &reason));
-	child_order(&part->child, order);
-}
-
 static void resume_order(struct part *part, const struct cvw_msg *msg)
 {
 	char order[48];
@@ -228,7 +221,8 @@ void part_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		child_order(&part->child, "freeze");
 	} else if (msg->type == CVW_GO && part->state == PART_READY) {
 		part->state = PART_GOING;
-		go_order(part);
+		child_order(&part->child,
+			    older_format_allows(part, &part->refusal) ? "go" : "undo");
 	} else if (msg->type == CVW_RESUME && part->state == PART_DONE) {
 		part->state = PART_GOING;
 		part->is_resuming = true;
@@ -291,9 +285,9 @@ static void on_result(struct part *part, const char *stage, int code, const char
 {
 	struct host *h = part->host;
 
-	/* A refused join is answered when the worker has released its lock and devices. */
+	/* A refusal is answered when the worker has released its lock and devices. */
 	if (*part->refusal.text) {
-		stage = "ready";
+		stage = part->state == PART_GOING ? "done" : "ready";
 		code = WORK_E_FOREIGN;
 		text = part->refusal.text;
 	} else if (!code && part->verb == CVW_ACTIVATE && part->state == PART_PREPARING &&
@@ -308,6 +302,7 @@ static void on_result(struct part *part, const char *stage, int code, const char
 			*text ? ", " : "", text);
 	if (!strcmp(stage, "ready")) {
 		part->was_skipped = !code && *text && part->verb == CVW_ACTIVATE;
+		part->is_absent = !strcmp(text, WORK_NOTE_ABSENT);
 		part->state = code ? PART_ENDING : PART_READY;
 		answer(h, part->op, CVW_READY, code, text);
 	} else if (!strcmp(stage, "done")) {
@@ -337,8 +332,6 @@ static void on_line(void *ctx, char *line)
 		host_scan_line(part->host, line);
 	else if (!strncmp(line, WORK_LINE_DEVICE, strlen(WORK_LINE_DEVICE)))
 		notice_send_device(part->host, part->op, line + strlen(WORK_LINE_DEVICE));
-	else if (!strncmp(line, WORK_LINE_FORMAT, strlen(WORK_LINE_FORMAT)))
-		format_offer_set(part->host, line + strlen(WORK_LINE_FORMAT));
 	else if (!strcmp(line, WORK_LINE_STRAYS))
 		sweep_want(part->host, part->vg, part->lv, part->dm_uuid);
 	else if (sscanf(line, "%15s %d%n", stage, &code, &at) == 2)

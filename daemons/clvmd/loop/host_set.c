@@ -50,7 +50,7 @@ static int member_start(struct change *c, struct cm_errmsg *err)
 	const struct mirror *m = host_mirror_by_name(set->host, c->asked.vg, c->asked.lv);
 	const struct op_ask ask = {
 		.verb = CVW_CHANGE, .flags = CVW_F_ALL, .vg = c->asked.vg, .lv = c->asked.lv,
-		.dm_uuid = m ? m->dm_uuid : NULL, .change = c, .hooks.ended = on_ended,
+		.dm_uuid = m ? m->dm_uuid : NULL, .change = c, .ended = on_ended,
 	};
 	int r;
 

@@ -27,7 +27,7 @@ typedef int job_fn(struct job_run *run);
 /* In a child: passes @fact about @uuid to the planner. */
 void job_tell(const char *uuid, struct fact fact);
 
-job_fn job_reload, job_errors, job_cleanup, job_format;		/* jobs_tables.c */
+job_fn job_reload, job_errors, job_cleanup;			/* jobs_tables.c */
 job_fn job_probe, job_fail_legs, job_test_legs, job_reachable;	/* jobs_legs.c */
 job_fn job_domains;						/* jobs_legs.c */
 job_fn job_compare;						/* jobs_compare.c */

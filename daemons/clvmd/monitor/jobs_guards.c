@@ -175,7 +175,7 @@ int job_guards(struct job_run *run)
 	if (r == -EAGAIN)
 		return r;
 	if (!r && !obstacle && lv->vg->deadline_s && lacks_leg_states(lv))
-		obstacle = "it has a core log or log format 1";
+		obstacle = "it has a core log";
 	if (!r && !obstacle && hung && lv->vg->deadline_s)
 		obstacle = "it cannot be set on a PV until the I/O that hangs there has ended";
 	if (!r && !obstacle) {

@@ -8,9 +8,7 @@
 
 #include "base/block_path.h"
 #include "base/sysfs.h"
-#include "daemons/clvmd/common/format_level.h"
 #include "daemons/clvmd/monitor/jobs.h"
-#include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
 #include "lib/activate/data_device.h"
 #include "lib/activate/leftover.h"
@@ -141,13 +139,4 @@ int job_cleanup(struct job_run *run)
 	if (r)
 		run->note = err;
 	return r;
-}
-
-/* Corosync and the state directory may hang. */
-int job_format(struct job_run *run)
-{
-	log_format_announce(&(struct cmq_status){ .protocol = run->model->protocol,
-						  .log_format_max = run->model->log_format_max },
-			    run->model->is_local_provider);
-	return format_level_store();
 }

@@ -64,7 +64,6 @@ static void cmirrord_announce(struct observer *observer, const struct cmq_status
 		work_say(MONITOR_LINE_CMIRRORD " %d", status != NULL);
 	observer->was_cmirrord_up = status != NULL;
 	observer->model->protocol = status ? status->protocol : 0;
-	observer->model->log_format_max = status ? status->log_format_max : 0;
 }
 
 static void cmirrord_forget(struct observer *observer)

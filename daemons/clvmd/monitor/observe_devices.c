@@ -189,9 +189,6 @@ static void tables_read(struct model_lv *lv)
 	for_each_leg(nr, live.legs.set.logs)
 		extent_map_each_device(mir_live_log_of(&live, nr), area_note,
 				       &(struct sub_lv){ lv, 0, leg_bit(nr) });
-	if (!lv->has_leg_states && live.has_log)
-		extent_map_each_device(live.log, area_note,
-				       &(struct sub_lv){ lv, 0, MODEL_PLAIN_LOG });
 }
 
 /* The rescan of a SCSI disk raises no uevent for this. */

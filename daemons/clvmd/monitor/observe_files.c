@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/inotify.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "daemons/clvmd/common/vg_lockspace.h"
@@ -132,15 +131,12 @@ static void node_read(struct model *model)
 {
 	struct model_vg *vg;
 	struct alarm alarm;
-	struct stat conf;
 
 	dm_list_iterate_items(vg, &model->vgs)
 		vg->lockspace = vg->has_marks = vg->is_starting = false;
 	vg_lockspace_each(lockspace_note, model);
 	marks_each_pending(marks_note, model);
 	autostart_each(autostart_note, model);
-	model->conf_generation = stat(CM_CONF_FILE, &conf) ? 0 :
-				 (uint64_t)(conf.st_mtim.tv_sec ^ conf.st_mtim.tv_nsec);
 	model->witness_generation = metadata_witness_generation();
 	model->scrub_requests = scrub_stamp(SCRUB_STAMP_REQUESTS);
 	model->scrub_records = scrub_stamp(SCRUB_STAMP_RECORDS);

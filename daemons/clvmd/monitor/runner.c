@@ -88,7 +88,6 @@ static const struct {
 	[JOB_SCRUB]	   = { IN_CHILD, job_scrub },
 	[JOB_STALE_ALARMS] = { IN_MONITOR, job_stale_alarms },
 	[JOB_DOMAINS]	   = { IN_CHILD, job_domains },
-	[JOB_FORMAT]	   = { IN_CHILD, job_format },
 };
 
 /* From a child. A line of work_say() differs from the other two by its first byte. */

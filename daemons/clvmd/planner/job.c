@@ -57,7 +57,6 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_SCRUB]	   = { "scrub",          1,  60, 7200, 30, 60 },
 	[JOB_STALE_ALARMS] = { "stale-alarms",   1,   1,   60,  5, 60 },
 	[JOB_DOMAINS]	   = { "domains",        1,  60,  120,  1, 30 },
-	[JOB_FORMAT]	   = { "format",         1,  60,  120,  2,  2 },
 };
 
 bool schedule_is_due(struct schedule *schedule, uint64_t at_ms)

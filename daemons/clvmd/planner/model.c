@@ -16,7 +16,7 @@ int model_init(struct model *model)
 		.errors = JOB_OF(model, JOB_ERRORS), .reachable = JOB_OF(model, JOB_REACHABLE),
 		.settings = JOB_OF(model, JOB_SETTINGS), .stalls = JOB_OF(model, JOB_STALLS),
 		.redundancy = JOB_OF(model, JOB_REDUNDANCY), .expire = JOB_OF(model, JOB_EXPIRE),
-		.format = JOB_OF(model, JOB_FORMAT), .plain_lvm = JOB_OF(model, JOB_PLAIN_LVM),
+		.plain_lvm = JOB_OF(model, JOB_PLAIN_LVM),
 		.local_stores = JOB_OF(model, JOB_LOCAL_STORES),
 		.purge = JOB_OF(model, JOB_PURGE),
 		.scrub_list = JOB_OF(model, JOB_SCRUB_LIST), .scrub = JOB_OF(model, JOB_SCRUB),

@@ -17,7 +17,6 @@
 
 #define MODEL_UUID_BYTES	39U
 #define MODEL_SUBS_MAX		(2 * LEGS_MAX)
-#define MODEL_PLAIN_LOG		(1U << LEGS_MAX)	/* in a mask of legs: a log of format 1 */
 
 struct model_vg {
 	struct dm_list list, pvs;
@@ -253,19 +252,19 @@ struct model {
 	/* Observed */
 	bool has_cmirrord, is_quorate, has_stall, has_redundancy_alarm;
 	uint32_t nodeid, rank;		/* rank: the number of lower nodes */
-	uint32_t protocol, log_format_max;	/* of cmirrord; 0 = it does not answer */
+	uint32_t protocol;		/* of cmirrord; 0 = it does not answer */
 	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
 	uint64_t logs_ms;		/* likewise the logs */
 	uint64_t guards_ms;		/* and the guards */
 	bool are_holds_due;		/* one has to be taken or released */
-	uint64_t uevents, cluster_changes, witness_generation, conf_generation;
+	uint64_t uevents, cluster_changes, witness_generation;
 	uint64_t disk_changes;		/* counts the arrivals of devices that could be PVs */
 	uint64_t stops;			/* counts the steps of mirrors' deactivations */
 	uint64_t scrub_requests, scrub_records;	/* the stamps of scrub_store.h */
 	struct job scrub_list, scrub, purge;
 	bool is_cut_off;		/* it reaches no current leg of some active mirror */
 	struct job stale_alarms, domains, shared_vgs, eviction;
-	struct job errors, reachable, settings, redundancy, stalls, expire, format;
+	struct job errors, reachable, settings, redundancy, stalls, expire;
 	struct job plain_lvm, local_stores;
 	uint64_t hung_pvs;		/* a hash; 0 = none */
 	uint64_t hide_ms;		/* the earliest of those PVs */

@@ -12,7 +12,7 @@ static void (*const lv_rules[])(struct plan *plan, struct model_lv *lv) = {
 };
 
 static void (*const node_rules[])(struct plan *plan) = {
-	rule_no_path, rule_reachable, rule_errors, rule_format, rule_alarms, rule_healing,
+	rule_no_path, rule_reachable, rule_errors, rule_alarms, rule_healing,
 	rule_domains, rule_scrub, rule_shared_vgs, rule_eviction, rule_deadline, rule_purge,
 };
 

@@ -30,7 +30,6 @@ void rule_cleanup(struct plan *plan, struct model_lv *lv);
 void rule_queue_limits(struct plan *plan, struct model_lv *lv);
 void rule_refresh(struct plan *plan, struct model_lv *lv);
 void rule_errors(struct plan *plan);
-void rule_format(struct plan *plan);
 void refresh_ended(struct model_lv *lv);
 void rewrite_ended(struct model_lv *lv);
 

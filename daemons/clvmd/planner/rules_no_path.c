@@ -47,7 +47,7 @@ static void needed_pvs_mark(const struct model_lv *lv)
 		const struct model_area *area = &lv->area[i];
 		uint32_t legs = area->images | area->logs;
 
-		area->pv->sum.is_needed |= (legs & (current | MODEL_PLAIN_LOG)) != 0;
+		area->pv->sum.is_needed |= (legs & current) != 0;
 	}
 }
 

@@ -11,7 +11,6 @@
 #define REFRESH_MAX_MS		30000U
 #define REFRESH_QUIET_MS	10000U	/* without a wish for another, the last one has helped */
 #define LIMITS_GAP_MS		3000U
-#define FORMAT_MS		10000U
 #define HEAL_MS			10000U
 #define HEAL_MAX_MS		600000U
 #define REWRITE_MS		10000U
@@ -95,7 +94,7 @@ static bool log_wants_refresh(struct model_lv *lv)
 	/* A reload does the same. If it does not help, the next poll says so. */
 	if (lv->legs.needs_table || lv->legs.pin == CML_PIN_READY)
 		lv->log.wants_refresh = false;
-	/* A reload that cannot join: the refresh checks the single log and its format. */
+	/* A reload that cannot join: the refresh checks the single log. */
 	if (lv_is_active(lv) && !lv->log.is_active && lv->record.log_count == 1 &&
 	    lv->has_reload_error)
 		return true;
@@ -156,15 +155,4 @@ void rewrite_ended(struct model_lv *lv)
 {
 	pace_advance(&lv->rewrite_pace, &lv->rewrite, REWRITE_MS, REWRITE_MAX_MS,
 		     lv->rewrite_pace.wait_ms);
-}
-
-/* Which log format does this node accept? It repeats, because corosync's nodelist can change. */
-void rule_format(struct plan *plan)
-{
-	struct model *model = plan->model;
-	uint64_t input = hash_add(hash_add(model->conf_generation, model->protocol),
-				  model->log_format_max);
-
-	(void)job_follow(&plan->schedule, &model->format, input,
-			 (struct cadence){ 0, 0, FORMAT_MS });
 }

@@ -2,7 +2,6 @@
 /* survey_settings.c - the settings of this node that decide whether a mirror survives an array. */
 #include <stdlib.h>
 
-#include "daemons/clvmd/common/format_level.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/daemon/conf.h"
@@ -47,7 +46,6 @@ static int settings_check(const char *unused, json_t *answer)
 
 	(void)unused;
 	lvm_settings_add(answer);
-	doc_set_number(answer, "log_format", format_level_read());
 	DOC_EACH_MEMBER(vg, doc_get(probed, "vgs"))
 		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
 			if (queueing_is_unlimited(doc_number(pv, "dev"), has_timeout, &retries))
@@ -83,7 +81,7 @@ void survey_settings(json_t *doc, struct checks *checks)
 
 	if (!settings)
 		survey_daemon_failed(doc, "lvmconfig or multipathd", NULL, r);
-	doc_copy(doc, settings, "activation_mode", "use_lvmlockd", "use_devicesfile", "log_format",
-		 "queueing", "snapshot_autoextend", NULL);
+	doc_copy(doc, settings, "activation_mode", "use_lvmlockd", "use_devicesfile", "queueing",
+		 "snapshot_autoextend", NULL);
 	conf_judge(doc);
 }

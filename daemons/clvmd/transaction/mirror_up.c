@@ -5,29 +5,20 @@
 #include <strings.h>
 
 #include "daemons/clvmd/transaction/other_cluster.h"
-#include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/scrub_legs.h"
 
-static int format_check(const struct mirror_up *up, const struct work *w, uint32_t format,
-			struct cm_errmsg *err)
+/* A mirror with a core log has no leg states, so it needs all its legs. */
+static int core_log_check(const struct mirror_up *up, const struct work *w, struct cm_errmsg *err)
 {
-	if (format == 2 && up->is_daemon_old)
-		cm_err_set(err, "%s/%s needs log format 2, but cmirrord runs an older release: "
-			   "systemctl restart cmirrord", w->vg, w->lv);
-	else if (format == 1 && w->force)
-		cm_err_set(err, "%s/%s does not use log format 2, so no leg can be forced", w->vg,
-			   w->lv);
-	else
-		return format == 1 ? degraded_check_format_1(&up->act, err) : 0;
+	if (!w->force)
+		return degraded_check_complete(&up->act, err);
+	cm_err_set(err, "%s/%s has a core log, so no leg can be forced", w->vg, w->lv);
 	return -ENOTSUP;
 }
 
-/* The cluster's format comes with "go". Until then, assume the one that this node needs. */
 int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errmsg *err)
 {
 	struct cmq_outsiders outsiders = { .count = 0 };
-	struct cm_errmsg ignored;
-	uint32_t format;
 	int r;
 
 	up->act.allows_missing = w->mir->has_log;
@@ -35,15 +26,14 @@ int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errm
 	r = act_log_up(&up->act, err) ?: act_legs_up(&up->act, err);
 	if (r)
 		return r;
-	format = !up->is_daemon_old && format_check(up, w, 1, &ignored) ? 2 : 1;
-	format = log_format_for(w->mir, &up->act.devs, format);
-	r = format_check(up, w, format, err);
+	if (!w->mir->has_log)
+		r = core_log_check(up, w, err);
 	if (!r)
 		r = degraded_prepare(w, &up->act, &up->pin, err);
 	if (r && *up->act.warning.text)
 		cm_err_wrap(err, "%s", up->act.warning.text);
 	if (!r)
-		r = cmq_preflight(w->mir, &up->act.devs, format, &outsiders, err);
+		r = cmq_preflight(w->mir, &up->act.devs, &outsiders, err);
 	return r ? r : other_cluster_check(w->mir, &outsiders, err);
 }
 
@@ -69,11 +59,8 @@ static int check_served(const struct work *w, struct cm_errmsg *err)
 
 int mirror_up_start(struct mirror_up *up, const struct work *w, struct cm_errmsg *err)
 {
-	uint32_t format = log_format_for(w->mir, &up->act.devs, w->cluster_format);
-	int r = format_check(up, w, format, err);
+	int r = act_mirror_load(&up->act, up->client, err);
 
-	if (!r)
-		r = act_mirror_load(&up->act, format, up->client, err);
 	if (*up->act.warning.text)
 		work_say("log %s", up->act.warning.text);
 	if (!r)

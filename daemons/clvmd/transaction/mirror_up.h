@@ -8,7 +8,6 @@
 struct mirror_up {
 	struct act act;			/* after act_init(); act_undo() takes back both steps */
 	struct pin pin;
-	bool is_daemon_old;		/* cmirrord knows only log format 1 */
 	enum mir_client client;		/* of client_choose(), for its table */
 };
 

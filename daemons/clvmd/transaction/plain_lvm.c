@@ -9,7 +9,6 @@
 
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/worker/client_choice.h"
-#include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
@@ -228,7 +227,6 @@ static int take_prepare(struct work *w, struct cm_errmsg *err)
 		r = cmq_status(NULL, &status, err);
 	if (r)
 		return r;
-	log_format_announce(&status, w->is_local_provider);
 	work_record_fill(w->mir, false, &swap.record);
 	swap.record.is_exclusive = true;
 	swap.record.phase = RECORD_STARTING;
@@ -239,7 +237,6 @@ static int take_prepare(struct work *w, struct cm_errmsg *err)
 static int clustered_load(const struct work *w, struct cm_errmsg *err)
 {
 	struct act *act = &swap.act;
-	uint32_t format = 0;
 	int r = intermediate_load(w->mir, err);
 
 	if (!r)
@@ -253,10 +250,9 @@ static int clustered_load(const struct work *w, struct cm_errmsg *err)
 	act_settle(act);
 	if (r)
 		return r;
-	format = log_format_for(w->mir, &act->devs, w->cluster_format);
-	r = cmq_preflight(w->mir, &act->devs, format, NULL, err);
+	r = cmq_preflight(w->mir, &act->devs, NULL, err);
 	act->table.device = swap.device;
-	return r ? r : act_reshape(act, format, swap.client, err);
+	return r ? r : act_reshape(act, swap.client, err);
 }
 
 /* The intermediate table has written only the first copy. */
@@ -312,7 +308,7 @@ static int mirror_take(struct work *w, struct cm_errmsg *err)
 		return r;
 	}
 	swap.record.phase = RECORD_ACTIVE;
-	swap.record.log_format = log_format_of(&swap.act.table.live);
+	swap.record.log_format = mir_live_log_format(&swap.act.table.live);
 	r = record_write(&swap.record, err);
 	if (!r)
 		r = cmq_legs(w->mir->log_uuid, swap.act.devs.leg, w->mir->leg_count, err);

@@ -382,7 +382,6 @@ static int change_run(struct work *w)
 		return 0;
 	}
 	w->note[0] = '\0';
-	w->cluster_format = (uint32_t)order.number[1];
 	r = suspend(w, &err);
 	work_say_result("done", r, w, &err);
 	if (!r)

@@ -26,7 +26,7 @@ static const char *missing_name(const struct act *act)
 			      "a leg that cannot be read";
 }
 
-int degraded_check_format_1(const struct act *act, struct cm_errmsg *err)
+int degraded_check_complete(const struct act *act, struct cm_errmsg *err)
 {
 	int r = mir_check_complete(act->mir, err);
 
@@ -155,7 +155,7 @@ int degraded_prepare(const struct work *w, struct act *act, struct pin *pin, str
 	const struct leg_set *set = &act->table.live.legs.set;
 	int r;
 
-	mir_live_describe(act->mir, &act->devs, LEG_TABLE_GEN, MIR_CLIENT_STOCK, &act->table.live);
+	mir_live_describe(act->mir, &act->devs, MIR_CLIENT_STOCK, &act->table.live);
 	*pin = (struct pin){ .table = &act->table, .cookie = &act->cookie, .timeout_ms = ADMIT_MS,
 			     .missing = act_missing_legs(act),
 			     .marked = stale_legs_marked(act->mir),
@@ -163,7 +163,7 @@ int degraded_prepare(const struct work *w, struct act *act, struct pin *pin, str
 	if (!act->missing && !w->force)
 		return 0;
 	if (!(set->images & ~pin->missing) || !(set->logs & ~pin->missing))
-		return degraded_check_format_1(act, err);
+		return degraded_check_complete(act, err);
 	r = degraded_check_mode(w, missing_name(act), err);
 	if (r)
 		return r;

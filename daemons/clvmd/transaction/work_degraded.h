@@ -12,8 +12,8 @@
  */
 int degraded_prepare(const struct work *w, struct act *act, struct pin *pin,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
-/* With log format 1 nothing may be missing. 0, or -ENODEV with @err. */
-int degraded_check_format_1(const struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Nothing may be missing. 0, or -ENODEV with @err. */
+int degraded_check_complete(const struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 /* pin_prepare_resume(), with an error that tells the administrator what to do. */
 int degraded_admit(const struct act *act, struct pin *pin, struct cm_errmsg *err) CM_MUST_CHECK;
 

@@ -13,7 +13,6 @@
 #include "daemons/clvmd/transaction/hung_leg.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
-#include "daemons/clvmd/worker/log_format.h"
 #include "daemons/clvmd/worker/reload.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/activate/activate.h"
@@ -135,21 +134,6 @@ static void read_policy_renew(struct work *w)
 		work_read_policy_apply(w->mir);
 }
 
-/* This node and the others ended an interrupted change differently. A scan ends it again. */
-static int format_catch_up(const struct work *w, struct cm_errmsg *err)
-{
-	struct record record;
-
-	cm_err_set(err, "%s/%s is being switched to the log format of the other nodes", w->vg,
-		   w->lv);
-	if (record_read(w->dm_uuid, &record))
-		return -EAGAIN;
-	record.phase = RECORD_CHANGING;
-	if (!record_write(&record, err))
-		work_say("later %s", err->text);
-	return -EAGAIN;
-}
-
 /* As LVM does for an LV without snapshots. The monitor looks after the legs of mirrors. */
 static int layer_prepare(struct work *w, struct cm_errmsg *err)
 {
@@ -199,11 +183,6 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 		r = hung_leg_check(w, err);
 	if (!r)
 		r = decide_reload(w, &s, err);
-	if (!r && (was_refused(&s) || record_reload_is_due(w->dm_uuid, NULL)) &&
-	    log_format_is_outdated(w->dm_uuid))
-		return format_catch_up(w, err);
-	if (!r && w->is_all)
-		log_format_announce(&s, w->is_local_provider);
 	/* lvchange --refresh applies new PV tags and settings. Recovery must not wait for lvm. */
 	if (!r && w->is_all && !refresh.with_reload && refresh.live.client == MIR_CLIENT_MODULE)
 		read_policy_renew(w);

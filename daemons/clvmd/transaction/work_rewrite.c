@@ -264,12 +264,12 @@ void work_rewrite_ranges(const struct work *w, const struct mir_live *live, cons
 				 .mirror_sect = w->mir->len_sect, .current = legs_current(live) };
 	struct mirror_table table = { .len_sect = w->mir->len_sect, .live = *live };
 	struct leg_states states;
-	struct log_state log;
+	struct leg_record record;
 
 	/* A leg may have failed after this node suspended. Each copy must confirm the states. */
 	for_each_leg(nr, live->legs.set.logs & bad.current) {
-		(void)leg_io_log_state(&table, mir_live_log_of(live, nr), &log);
-		(void)leg_record_map(&log.record, &live->legs.set, &states);
+		record = leg_io_record_read(&table, mir_live_log_of(live, nr));
+		(void)leg_record_map(&record, &live->legs.set, &states);
 		bad.current &= states.current;
 	}
 	bad.start_ms = cm_clock_ms();

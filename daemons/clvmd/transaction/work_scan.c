@@ -19,7 +19,6 @@
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/plain_lvm.h"
 #include "daemons/clvmd/transaction/transaction.h"
-#include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/leftover.h"
 #include "lib/activate/real_layer.h"
@@ -169,9 +168,9 @@ static void scan_device(const struct found *found)
 	}
 	/* The worker died after it was up, or before it went down. */
 	if (lock_fd >= 0 &&
-	    (rec.phase != RECORD_ACTIVE || rec.log_format != log_format_of(&live))) {
+	    (rec.phase != RECORD_ACTIVE || rec.log_format != mir_live_log_format(&live))) {
 		rec.phase = RECORD_ACTIVE;
-		rec.log_format = log_format_of(&live);
+		rec.log_format = mir_live_log_format(&live);
 		rec.log_count = live.log_count;
 		if (record_write(&rec, &err))
 			work_say("log %s", err.text);

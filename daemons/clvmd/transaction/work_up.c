@@ -23,7 +23,6 @@
 #include "daemons/clvmd/transaction/site_check.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/client_choice.h"
-#include "daemons/clvmd/worker/log_format.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/autoact.h"
 #include "lib/activate/leftover.h"
@@ -203,9 +202,6 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 
 	if (r)
 		return r;
-	if (up.mir->log_count == 1)	/* other logs leave no choice */
-		log_format_announce(&s, w->is_local_provider);
-	up.data.is_daemon_old = !s.log_format_max;
 	if (!s.is_quorate) {
 		cm_err_set(err, "no quorum: start more nodes of the cluster");
 		return CM_E_CLU_NO_QUORUM;
@@ -529,7 +525,7 @@ static int up_prepare(struct work *w, struct cm_errmsg *err)
 
 static int plain_start(struct cm_errmsg *err)
 {
-	int r = act_mirror_load(&up.data.act, 0, up.data.client, err);
+	int r = act_mirror_load(&up.data.act, up.data.client, err);
 
 	return r ? r : act_mirror_start(&up.data.act, err);
 }
@@ -551,7 +547,7 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 		return 0;
 	}
 	r = up.mir->is_plain ? plain_start(err) : mirror_up_start(&up.data, w, err);
-	up.record.log_format = log_format_of(&up.data.act.table.live);
+	up.record.log_format = mir_live_log_format(&up.data.act.table.live);
 	up.is_layer_started = !r && up.layer;
 	if (up.is_layer_started)
 		r = up.layer->start(w, err);

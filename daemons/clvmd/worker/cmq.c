@@ -63,8 +63,6 @@ static void node_line(struct cmq_status *s, const char *key, const char *value)
 		s->client = !strcmp(value, "kmod") ? MIR_CLIENT_MODULE : MIR_CLIENT_STOCK;
 	else if (!strcmp(key, "protocol"))
 		s->protocol = (uint32_t)strtoul(value, NULL, 10);
-	else if (!strcmp(key, "log_format_max"))
-		s->log_format_max = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "members"))
 		s->member_count = list_parse(value, s->member);
 }
@@ -273,7 +271,7 @@ static int preflight_call(const char *request, struct cmq_outsiders *list, struc
 	return r;
 }
 
-int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
+int cmq_preflight(const struct mir *mir, const struct mir_devs *devs,
 		  struct cmq_outsiders *outsiders, struct cm_errmsg *err)
 {
 	char request[CTL_REQ_MAX] = "preflight", dev[32], name[300], legs[KABI_LEGS_BYTES];
@@ -289,7 +287,7 @@ int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t g
 	if (!r)
 		r = ctl_req_add(request, sizeof(request), "type",
 				mir->has_log ? "clustered-disk" : "clustered-core");
-	mir_live_describe(mir, devs, gen, MIR_CLIENT_STOCK, &live);
+	mir_live_describe(mir, devs, MIR_CLIENT_STOCK, &live);
 	if (!r && live.legs.set.count && kabi_legs_print(&live.legs, legs))
 		r = ctl_req_add(request, sizeof(request), "leg_args", legs);
 	(void)snprintf(dev, sizeof(dev), "%u:%u", live.log.major, live.log.minor);
@@ -301,7 +299,7 @@ int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t g
 		r = add_number(request, sizeof(request), "region_size_sect", "u",
 			       mir->region_size_sect);
 	if (!r)
-		r = add_number(request, sizeof(request), "gen", "u", gen);
+		r = add_number(request, sizeof(request), "gen", "u", live.gen);
 	if (!r)
 		r = add_number(request, sizeof(request), "legs", "x", mir_legs_hash(mir));
 	if (r)

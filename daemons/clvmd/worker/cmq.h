@@ -30,7 +30,7 @@ struct cmq_status {
 	uint32_t member_count;		/* nodes with a cmirrord */
 	uint32_t member[CMQ_NODES_MAX];
 	enum mir_client client;		/* that new tables are loaded with */
-	uint32_t protocol, log_format_max;	/* 0 = it does not say */
+	uint32_t protocol;		/* 0 = it does not say */
 	/* of the log asked for */
 	bool has_log;
 	uint64_t region_count, in_sync_count;
@@ -64,9 +64,8 @@ struct cmq_outsiders {
 
 /* Would a table with this log be served? @outsiders may be NULL. Waits up to 5 s for a
  * membership that is settling. */
-int cmq_preflight(const struct mir *mir, const struct mir_devs *devs, uint32_t gen,
-		  struct cmq_outsiders *outsiders,
-		  struct cm_errmsg *err) CM_MUST_CHECK;
+int cmq_preflight(const struct mir *mir, const struct mir_devs *devs,
+		  struct cmq_outsiders *outsiders, struct cm_errmsg *err) CM_MUST_CHECK;
 /* May @count more mirrors be activated in the cluster? -ENOSPC if not. */
 int cmq_room(uint32_t count, struct cm_errmsg *err) CM_MUST_CHECK;
 

@@ -107,33 +107,20 @@ int leg_io_write_scratch(const struct mirror_table *table, uint32_t nr)
 	return r;
 }
 
-int leg_io_log_state(const struct mirror_table *table, struct mir_dev dev, struct log_state *state)
+struct leg_record leg_io_record_read(const struct mirror_table *table, struct mir_dev dev)
 {
-	struct page header, sb[2], page;
-	const uint8_t *const sb_page[2] = { sb[0].bytes, sb[1].bytes };
-	const char *uuid = table->live.log_uuid;
-	struct cm_errmsg ignored;
-	struct leg_record record;
+	struct leg_record record, newer = { .count = 0 };
 	struct disk_geom geom;
-	struct disk_log log;
-	int fd = -1, r = log_open(table, dev, O_RDONLY, &fd, &geom);
+	struct page page;
+	int fd = -1;
 
-	memset(state, 0, sizeof(*state));
-	if (r)
-		return r;
-	r = page_read(fd, 0, &header);
-	for (uint32_t place = 0; !r && place < 2; place++) {
-		(void)page_read(fd, geom.sb_off[place], &sb[place]);
-		state->has_run |= !disk_sb_decode(sb[place].bytes, &log.sb) &&
-				  !strcmp(log.sb.uuid, uuid);
+	if (log_open(table, dev, O_RDONLY, &fd, &geom))
+		return newer;
+	for (uint32_t place = 0; place < 2; place++)
 		if (!page_read(fd, leg_record_off(&geom, place), &page) &&
-		    !leg_record_decode(page.bytes, uuid, &record) &&
-		    record.states.gen > state->record.states.gen)
-			state->record = record;
-	}
+		    !leg_record_decode(page.bytes, table->live.log_uuid, &record) &&
+		    record.states.gen > newer.states.gen)
+			newer = record;
 	(void)close(fd);
-	if (!r && !disk_log_look(header.bytes, sb_page, uuid, &log, &ignored) &&
-	    log.kind == DISK_LOG_OURS && log.sb.state != DISK_SB_CLEAN)
-		state->format = log.sb.has_legs ? 2 : 1;
-	return r;
+	return newer;
 }

@@ -17,13 +17,7 @@ uint32_t leg_io_unreadable(const struct mir_live *live, uint32_t legs);
 /* Writes the scratch block on the log copy of leg @nr. 0 or a negative errno. */
 int leg_io_write_scratch(const struct mirror_table *table, uint32_t nr) CM_MUST_CHECK;
 
-struct log_state {
-	uint32_t format;		/* of a running or unclean log; 0 = clean or new */
-	struct leg_record record;	/* the newer one; count 0 = none */
-	bool has_run;			/* it has a superblock */
-};
-
-/* Reads the log copy @dev of @table. Returns 0, or a negative errno and a zeroed @state. */
-int leg_io_log_state(const struct mirror_table *table, struct mir_dev dev, struct log_state *state);
+/* The newer leg record on the log copy @dev of @table. Its count is 0 if none can be read. */
+struct leg_record leg_io_record_read(const struct mirror_table *table, struct mir_dev dev);
 
 #endif

@@ -29,7 +29,7 @@ struct pin {
 
 /*
  * The device must be suspended, or have no live table.
- * Returns 0 if the device may be resumed, which ends the pin; with log format 1 it does nothing.
+ * Returns 0 if the device may be resumed, which ends the pin; with a core log it does nothing.
  * Otherwise the log may stay pinned, and @err has a phrase for: -EUCLEAN (pin->refusal), -ENODEV
  * (this node reaches no current leg), -EAGAIN (timeout), -EIO, or an error of legs_ctl.h.
  */

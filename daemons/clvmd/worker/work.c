@@ -76,8 +76,7 @@ static bool word_take(struct work *w, const char *key, const char *value)
 	} flag[] = {
 		{ "auto", &w->is_auto }, { "all", &w->is_all }, { "sync", &w->is_sync },
 		{ "alone", &w->is_alone },
-		{ "whole", &w->was_whole },
-		{ "reformat", &w->is_reformat }, { "empty", &w->is_empty },
+		{ "whole", &w->was_whole }, { "empty", &w->is_empty },
 	};
 	const struct {
 		const char *key;
@@ -244,7 +243,6 @@ static int stages_run(const struct work_ops *ops, struct work *w)
 	if (strcmp(order.word, "go"))
 		return take_back(ops, w);
 	w->has_doubt = order.number[0];
-	w->cluster_format = (uint32_t)order.number[1];
 	r = ops->go(w, &err);
 	work_say_result("done", r, w, &err);
 	if (!r && !strcmp(work_order_read().word, "undo"))

@@ -45,8 +45,6 @@ struct work {
 	const char *mode;	/* activate: "degraded" or "complete" in place of lvm.conf's */
 	const char *force;	/* activate: the PV whose leg is declared current, or NULL */
 	const char *kind, *action;	/* of a change (lv_kind.h); "" if it names none */
-	bool is_reformat;	/* a change to the cluster's log format */
-	uint32_t cluster_format;	/* from "go" on (log_format.h) */
 	const char *words;	/* the verb's own argument; in a commit, the command to run */
 	bool is_test;
 	/* of a commit (work_commit.c) */

@@ -177,7 +177,6 @@ static void mirror_add(struct forecast *f, const json_t *source)
 	uint64_t without_log = doc_number(listed, "without_log");
 	uint64_t dropped = running ? 0 : doc_number(listed, "dropped");
 	struct survival_lv *lv = source_add(f, source, "mirror");
-	size_t logs = 0;
 
 	for (size_t nr = 0; nr < json_array_size(legs); nr++, without_log >>= 1, dropped >>= 1) {
 		const json_t *leg = json_array_get(legs, nr);
@@ -191,16 +190,13 @@ static void mirror_add(struct forecast *f, const json_t *source)
 		part->is_current = is_in_state(leg, "current", "inactive", "unknown");
 		part->is_dropped = (dropped & 1) ||
 				   is_in_state(leg, "failed", "offline", "diverged");
-		logs += part->has_log;
 	}
 	lv->is_mirror = true;
 	lv->is_unfinished = doc_flag(listed, "unfinished");
 	lv->is_unrecorded = doc_flag(doc_get(source, "log"), "unrecorded") ||
 			    is_unwitnessed(f, doc_get(source, "entry"));
 	lv->lacks_leg_states = doc_flag(listed, "core_log") ||
-			       doc_flag(doc_get(running, "live"), "format_1") ||
-			       (!running && logs == 1 &&
-				doc_number(first_report(f), "log_format") == 1);
+			       doc_flag(doc_get(running, "live"), "format_1");
 }
 
 static void snapshot_add(struct forecast *f, const json_t *source)

@@ -28,15 +28,6 @@ conf_set() {
 	done
 }
 
-# log_format 1|2: from now on, until the script ends. With 1, writes wait when a leg fails.
-log_format() {
-	aux_log_format=$1
-	on_all "mkdir -p /etc/cmirror && cd /etc/cmirror
-		! grep -qs ^log_format cmirror.conf || sed -i /^log_format/d cmirror.conf
-		[ $1 = 2 ] || echo 'log_format = $1' >> cmirror.conf
-		[ -s cmirror.conf ] || rm -f cmirror.conf"
-}
-
 # resync_compare 0|1: until the script ends. With 0, the module writes everything that it copies, so
 # that a copy of zeros can be counted, delayed or failed.
 resync_compare() {
@@ -50,7 +41,6 @@ aux_cleanup() {
 	local status=$? n
 	trap - EXIT ERR
 	set +e
-	[ $status != 0 ] || [ "${aux_log_format-2}" = 2 ] || log_format 2 || status=1
 	[ $status != 0 ] || [ "${aux_resync_compare-1}" = 1 ] || resync_compare 1 || status=1
 	[ $status != 0 ] || aux_handover || status=1
 	if [ $status != 0 ] && [ $status != 77 ]; then

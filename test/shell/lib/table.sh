@@ -30,7 +30,7 @@ log_is() {
 	esac
 }
 log_is_mirrored() {
-	[ -n "$(data_has mirror_log)" ] && [ "$(get_lv 1 vg/data_mlog segtype)" = mirror ] ||
+	[[ $(data_has mirror_log) && $(get_lv 1 vg/data_mlog segtype) == mirror ]] ||
 		insist lvconvert --mirrorlog mirrored vg/data
 }
 

@@ -221,7 +221,7 @@ static enum convert_route inactive_route(const struct vg_lv *lv, const struct op
 	    (lv->is_cow_origin || (lv->is_linear && !lv->has_snapshots)))
 		return ROUTE_INACTIVE;
 	if (lv->is_cow_origin && !lv->is_mirror && vg_lv_is_ours(lv) && !lv->is_active_here &&
-	    opts_is(opts, "type", "mirror") && join_is_allowed(opts) && log_copies_are_supported())
+	    opts_is(opts, "type", "mirror") && join_is_allowed(opts) && clvmd_is_running())
 		return ROUTE_INACTIVE;
 	if (lv->lock != VG_LOCK_DLM || lv->has_snapshots || !(lv->is_mirror || lv->is_linear))
 		return ROUTE_PLAIN;
@@ -234,7 +234,7 @@ static enum convert_route inactive_route(const struct vg_lv *lv, const struct op
 	/* Without --type, LVM makes it a raid1 LV. A new disk log needs room for all nodes. */
 	if (needs_copies || ((lv->is_linear ? opts_is(opts, "type", "mirror") :
 			      lv->is_core_log && opts_is(opts, "mirrorlog", "disk")) &&
-			     join_is_allowed(opts) && log_copies_are_supported()))
+			     join_is_allowed(opts) && clvmd_is_running()))
 		return ROUTE_INACTIVE;
 	if (states_read(lv, opts, &states) != STOCK_OK)
 		return ROUTE_REFUSED;

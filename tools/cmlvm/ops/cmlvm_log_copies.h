@@ -14,11 +14,8 @@ enum log_copies {
 /* What the options ask for. */
 enum log_copies log_copies_asked(const struct opts *opts);
 
-/* Do all nodes support log format 2? */
-bool log_copies_are_supported(void);
-
 /*
- * Withdraws *@copies if the cluster or LVM's settings rule them out. Returns STOCK_OK, or
+ * Withdraws *@copies without clvmd, or if LVM's settings rule them out. Returns STOCK_OK, or
  * STOCK_FAILED after a message if they were needed.
  */
 int log_copies_check(enum log_copies *copies, const struct opts *opts);

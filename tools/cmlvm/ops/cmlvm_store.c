@@ -81,8 +81,8 @@ bool stores_are_mirrored(const struct vg_lv *lv, const struct opts *opts, struct
 
 static bool nodes_can_mirror(struct cm_errmsg *why)
 {
-	cm_err_set(why, "that needs clvmd, and log format 2");
-	return clvmd_is_running() && log_copies_are_supported();
+	cm_err_set(why, "that needs clvmd");
+	return clvmd_is_running();
 }
 
 bool stores_can_be_mirrored(const struct vg_lv *lv, uint32_t count, uint32_t legs,
