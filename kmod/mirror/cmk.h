@@ -60,7 +60,7 @@
 #define CMK_PAGE_HDR_BYTES	32u
 #define CMK_PAGE_REGIONS	((CMK_PAGE_BYTES - CMK_PAGE_HDR_BYTES) * 8u)
 #define CMK_PAGE_SECT		(CMK_PAGE_BYTES >> SECTOR_SHIFT)
-#define CMK_LEGS_MAX		9	/* dm-raid1's, MAX_NR_MIRRORS */
+#define CMK_LEGS_MAX		9	/* eight data legs and a separate log */
 #define CMK_WRITE_TRIES		6	/* of one page, CMK_RETRY_MS apart */
 #define CMK_RETRY_MS		500
 #define CMK_NEWS_RETRY_MS	100

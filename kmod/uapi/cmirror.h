@@ -260,7 +260,7 @@ enum cmirror_op {
 struct cmirror_stats {
 	__u64 marks;		/* regions that a write made dirty */
 	__u64 marks_hot;	/* of these: durable already */
-	__u64 mark_batches;	/* flushes of the log that had to write */
+	__u64 mark_batches;	/* times that pages with new marks were submitted */
 	__u64 slot_writes;	/* pages */
 	__u64 clear_batches;	/* flushes of the legs before clears */
 	__u64 cleared;		/* marks that went */
@@ -268,7 +268,7 @@ struct cmirror_stats {
 	__u64 copied;		/* regions copied by this node */
 	__u64 news;		/* messages sent to the daemon */
 	__u64 told;		/* commands of the daemon */
-	__u64 wakes;		/* times the log had held writes and copies looked at again */
+	__u64 wakes;		/* of the target, for held writes or a claim */
 	__u64 writes;		/* told to go on; those held are asked about again */
 	__u64 write_ms;		/* 1 + the time that the device's writes took; 0 = unknown */
 };
