@@ -7,7 +7,8 @@
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper
-await_device='until [ -e /dev/vg/data ]; do kill -0 $! || exit; sleep 0.05; done'
+private=/dev/mapper/clvmd:vg-data
+await_device='until [ -e '$private' ]; do kill -0 $! || exit; sleep 0.05; done'
 
 arrays_vg a b c
 on 1 lvcreate -qq -y -m1 -aly -L4M -n data vg $pv/{a,b}
@@ -59,7 +60,7 @@ is_gone snap
 echo "== a killed lvcreate -s leaves the disk to the other nodes"
 on 1 "lvcreate -s -m1 -L4M -n killed vg/data & $await_device; kill -9 \$!"
 wait_for 30 "the activation" on 2 lvchange -aly vg/data
-wait_for 90 "the end of the command's activation" on 1 test ! -e /dev/vg/data
+wait_for 90 "the end of the command's activation" on 1 test ! -e $private
 
 echo "== two nodes choose a name at once"
 on 1 lvchange -aly vg/data
