@@ -79,6 +79,25 @@ part_activation() {
 	on 2 lvm.plain lvremove -qq -y vg/old
 }
 
+part_tag() {
+	on 2 'lvm.plain lvcreate -qq -aey -L1M -n old vg &&
+		lvm.plain lvcreate -qq -s -L1M --addtag nightly -n of vg/old'
+	ask 2 'CMIRROR_EXCLUSIVE=plain lvchange -an @nightly'
+	gives_way
+	on 2 lvm.plain lvremove -qq -y vg/old
+}
+
+# The store is above its threshold, and this question is about the room that it needs.
+part_no_room() {
+	on 1 lvcreate -qq -s -L1M -n snap vg/data
+	on 2 lvm.plain lvcreate -qq -y -aey -l100%FREE -n filler vg
+	on 1 dd if=/dev/zero of=/dev/vg/data bs=64k count=13 seek=64 oflag=direct status=none
+	wait_for 30 "a vain extension" grep -q 'vg/data are not extended' "$RIG_DIR/log/syslog-1"
+	bg 2 question '(sleep 20; echo y) | lvremove vg/filler'
+	bg_wait question 60
+	on 1 lvremove -qq -y vg/snap
+}
+
 part_other_lock() {
 	on 1 mkswap -q /dev/ubdd
 	ask 1 'pvcreate /dev/ubdd'
@@ -101,7 +120,7 @@ extension_begin
 on 1 'vgchange -qq -s 1M vg && lvcreate -qq -y -m1 -L8M -n data vg'
 on 2 lvcreate -qq -y -m0 -aey -L2M -n line vg
 word_fill data old 2
-parts='pipe terminal stopped plain forwarded test other_lock activation patient'
+parts='pipe terminal stopped plain forwarded test other_lock activation tag no_room patient'
 for part in ${CM_PARTS:-$parts}; do
 	echo "== $part, after $SECONDS s"
 	"part_$part"

@@ -184,16 +184,28 @@ static int store_extend(struct extension *e, uint32_t index, struct cm_errmsg *e
 	}
 }
 
+/* Without room, the job is repeated for as long as a store is above its threshold. */
+static bool is_worth_the_lock(const struct extension *e)
+{
+	for (uint32_t i = 0; i < e->count; i++)
+		if (e->growth[i].usage.is_full || e->growth[i].room_sect)
+			return true;
+	return false;
+}
+
 static int stores_extend(struct extension *e, const struct autoextend_policy *policy,
 			 struct cm_errmsg *err)
 {
-	/* A command that holds the VG lock at a question gives way to this. */
-	void *extension = vg_lockspace_extension_begin(e->origin->record.vg);
 	int r = metadata_load(e, err) ?: plan(e, policy, err);
-	bool is_planned = !r;
+	void *extension = NULL;
 	struct cm_errmsg why;
 
-	for (uint32_t i = 0; is_planned && e->mir && i < e->count; i++) {
+	if (r)
+		return r;
+	/* A command that holds the VG lock at a question gives way to this. */
+	if (is_worth_the_lock(e))
+		extension = vg_lockspace_extension_begin(e->origin->record.vg);
+	for (uint32_t i = 0; e->mir && i < e->count; i++) {
 		int result = store_extend(e, i, &why);
 
 		if (result && !r) {

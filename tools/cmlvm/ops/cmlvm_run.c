@@ -165,11 +165,11 @@ static bool is_refused(const struct run_command *command, const struct vg_lvs *l
 	return command->is_refused && command->is_refused(lvs, opts);
 }
 
-/* Plain LVM asks before it changes the origin along with a snapshot. */
-static void questions_expect(const struct vg_lvs *lvs, const struct opts *opts)
+/* Plain LVM asks before it changes the origin along with a snapshot, however that is named. */
+static void questions_expect(const struct vg_lvs *lvs)
 {
 	for (size_t i = 0; i < lvs->count; i++)
-		if (lvs->lv[i].is_snapshot && act_is_named(opts, &lvs->lv[i]))
+		if (lvs->lv[i].is_snapshot)
 			commit_check_expect_question();
 }
 
@@ -191,7 +191,8 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 	private_refreshes_mark(opts, &lvs);
 	partial_pvs_restore(&lvs, opts);
 	plain_activations_prepare(&lvs, opts);
-	questions_expect(&lvs, opts);
+	if (!command->takes_vgs)
+		questions_expect(&lvs);
 	if (is_refused(command, &lvs, opts)) {
 		code = STOCK_FAILED;
 	} else if (!vg_lvs_hold_ours(&lvs) ||
