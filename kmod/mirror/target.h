@@ -375,7 +375,10 @@ void cmk_read_missed(struct target_io *io);
 bool cmk_is_reservation_conflict(blk_status_t status);
 
 /* ---- target_probe.c: all sleep. @sector is where the error was. ---- */
-/* Whether a leg, current or not, that gave @status for a discard works and only refuses that. */
+/* Whether a leg, current or not, that gave @status can read that sector and flush. */
+bool cmk_probe_leg_works(struct target *target, const struct target_leg *leg, sector_t sector,
+			 blk_status_t status);
+/* Whether a leg that gave @status for a discard works, and only refuses that. */
 bool cmk_probe_refuses_discard(struct target *target, const struct target_leg *leg,
 			       struct sector_range range, blk_status_t status);
 /* Those of @legs that do not work elsewhere either, or may not be read. */

@@ -153,7 +153,8 @@ static blk_status_t unit_try(struct target *target, const struct target_leg *leg
 
 	/* A full array cannot take the test, and discards are what gives it room. */
 	if (status == BLK_STS_NOSPC ||
-	    (status && cmk_marker_write(target, leg, block.start, end) == status)) {
+	    (status && cmk_probe_leg_works(target, leg, block.start, status) &&
+	     cmk_marker_write(target, leg, block.start, end) == status)) {
 		zone->effect = DISCARD_UNEVEN;
 		*is_final = true;
 		return BLK_STS_OK;

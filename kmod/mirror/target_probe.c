@@ -22,15 +22,20 @@ static bool block_is_readable(struct target *target, const struct target_leg *le
 	return !status;
 }
 
+bool cmk_probe_leg_works(struct target *target, const struct target_leg *leg, sector_t sector,
+			 blk_status_t status)
+{
+	return !cmk_is_reservation_conflict(status) && !leg_has_missed_writes(leg) &&
+	       block_is_readable(target, leg, sector) && !blkdev_issue_flush(leg->dev->bdev);
+}
+
 /* An error that does not recur was an outage, in which the array may have lost its cache. */
 bool cmk_probe_refuses_discard(struct target *target, const struct target_leg *leg,
 			       struct sector_range range, blk_status_t status)
 {
 	if (status == BLK_STS_NOTSUPP || status == BLK_STS_TARGET || status == BLK_STS_NOSPC)
 		return true;
-	if (cmk_is_reservation_conflict(status) || leg_has_missed_writes(leg))
-		return false;
-	return block_is_readable(target, leg, range.start) && !blkdev_issue_flush(leg->dev->bdev) &&
+	return cmk_probe_leg_works(target, leg, range.start, status) &&
 	       cmk_leg_discard(leg, range.start, range.count) == status;
 }
 

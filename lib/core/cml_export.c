@@ -122,10 +122,17 @@ static void left_marked_send(struct cml *log)
 	log->leave.tell_from = log->region_count;
 }
 
+/* A leg is not to blame if the flush has spent its time behind another one, or on all legs. */
+static bool has_hung_leg(const struct cml *log)
+{
+	return log->legs.lagging &&
+	       log->cmn->now_ms >= log->legs.lagging_since_ms + log->cmn->cfg.leg_flush_ms / 2;
+}
+
 static void flush_pump(struct cml *log)
 {
 	/* Nobody may hear how it ends, and its error may be the only one for a lost cache. */
-	if (log->leave.flush_id && log->legs.lagging && is_flush_late(log)) {
+	if (log->leave.flush_id && is_flush_late(log) && has_hung_leg(log)) {
 		legs_error(log, log->legs.lagging, -ETIMEDOUT);
 		cml_leave_flushed(log, false);
 	}

@@ -269,6 +269,7 @@ void legs_event(struct cml *log, const struct cmn_event *ev)
 		break;
 	case CMN_EV_LEGS_LAG:
 		log->legs.lagging = ev->legs;
+		log->legs.lagging_since_ms = log->cmn->now_ms;
 		break;
 	case CMN_EV_LEG_DOMAINS:
 		log->legs.domains = *ev->domains;

@@ -188,6 +188,7 @@ struct cml_legs {
 	struct legs_ticks ticks;
 	struct legs_barrier barrier;
 	uint32_t lagging;	/* CMN_EV_LEGS_LAG of the flush that runs */
+	uint64_t lagging_since_ms;
 	uint64_t pv_quiet_until_ms[LEGS_MAX];
 	struct legs_copied copied;
 	struct legs_open open;

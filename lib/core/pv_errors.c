@@ -15,6 +15,7 @@
 /* Returns the live data legs of @log in @place, and notes that all nodes learn of their error. */
 static uint32_t legs_note(struct cml *log, uint32_t place)
 {
+	uint32_t current = log->legs.set.images & legs_states(log)->current;
 	uint32_t on_pv = 0, in_domain = 0, legs;
 
 	for_each_leg(nr, log->legs.set.images & legs_states(log)->live) {
@@ -23,8 +24,8 @@ static uint32_t legs_note(struct cml *log, uint32_t place)
 		if (log->legs.domains.of[nr] == place)
 			in_domain |= leg_bit(nr);
 	}
-	/* A domain with several legs does not say which of them to keep. */
-	legs = legs_are_several(in_domain) ? on_pv : on_pv | in_domain;
+	/* A domain that holds all current legs does not say which of them to keep. */
+	legs = current & ~in_domain ? on_pv | in_domain : on_pv;
 	for_each_leg(nr, legs)
 		log->legs.pv_quiet_until_ms[nr] = log->cmn->now_ms + REPEAT_MS;
 	return legs;

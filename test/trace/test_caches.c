@@ -85,6 +85,10 @@ static const char flush_hangs_on_source[] =
 	"wait 1000 ...\n" DO("wait 1000") DO("wait 5000")
 	IS("states 1", "failed current, missed 1, waits for 1, needs a table");
 
+static const char flush_slow_on_all[] =
+	LEAVE_FLUSH "wait 4900 ...\nlag 2 1 ...\nwait 100 ...\n" DO("wait 1000") DO("wait 5000")
+	IS("states 1", "current current");
+
 static const char flush_hangs_on_all[] =
 	LEAVE_FLUSH "wait 5000 ...\n" DO("wait 1000") DO("wait 5000")
 	IS("states 1", "current current");
@@ -131,6 +135,7 @@ int main(void)
 	trace_play("its own flush does not shorten that wait", slow_flush);
 	trace_play("a leg that does not answer that flush fails", flush_hangs_on_source);
 	trace_play("unless no leg answers", flush_hangs_on_all);
+	trace_play("or another has only just answered", flush_slow_on_all);
 	trace_play("a TICK from before its flush does not serve it", tick_before_flush);
 	trace_play("nor does one during the flush", tick_during_flush);
 	trace_play("a witnessed failure outlives a crash before its commit", crash_before_commit);
