@@ -13,9 +13,10 @@ list() { local IFS=,; echo "\[$*\]"; }
 client_of() { [[ ,$RIG_MODULE, =~ ,(all|$1), ]] && echo module || echo stock; }
 # member N [STATE [LEG-FAILED [LOG-FAILED]]]
 member() {
-	local client=unknown
+	local client=unknown costs_resync=false
 	[ "${2-}" = lost ] || client=$(client_of "$1")
-	echo "\($1 n$1 ${2-active} $client ${3-false} ${4-false} false\)"
+	[ "$log_type,$client" != core,module ] || costs_resync=true
+	echo "\($1 n$1 ${2-active} $client ${3-false} ${4-false} $costs_resync\)"
 }
 truth() { if [ "$@" ]; then echo true; else echo false; fi; }
 
