@@ -348,7 +348,6 @@ void orphan_tick(void *ctx, uint64_t now_ms);
 void orphan_destroy(struct host *host);
 
 /* ---- preflight.c ---- */
-/* The newest log format that the cluster's protocol and this node's module support. */
 void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_req *req);
 
 #endif

@@ -239,7 +239,7 @@ struct report {
 	bool has_proxy_gap;		/* it has had no memory for the witnesses of another node */
 	uint32_t cluster_logs, cluster_logs_max;
 	bool is_kernel_silent;		/* device-mapper has not described all mirrors in time */
-	uint32_t protocol, protocol_max;	/* that all nodes speak; that this one could */
+	uint32_t protocol, protocol_max;	/* that this node speaks, and its newest */
 	uint32_t orphan_count;		/* mirrors of a former cmirrord that are not back yet */
 	uint64_t event_last;		/* nr of the newest event; 0 = there was none */
 

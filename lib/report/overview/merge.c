@@ -147,6 +147,10 @@ json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_e
 	DOC_EACH(problem, doc_get(view, "problems"))
 		if (is_doubt(problem))
 			doc_append(doubts, json_incref(doc_get(problem, "text")));
+	DOC_EACH_MEMBER(report, merge.reports)
+		if (!json_object_get(report, "activation_mode"))
+			doc_append(doubts, json_sprintf("%s: clvmd cannot read lvm.conf",
+							DOC_KEY(report)));
 	return doc;
 }
 
