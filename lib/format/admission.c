@@ -3,7 +3,6 @@
 #include "lib/format/admission.h"
 
 /* More than a missing copy can be ahead of the visible ones without a witness knowing. */
-#define UNCOMMITTED_GENS 2u	/* a TICK, and the failure that overtook it */
 #define UNSEEN_GENS 1000u
 /* More than the history that an administrator gives up can have, even after years of ticks. */
 #define DISCARDED_GENS (1u << 26)
@@ -167,11 +166,13 @@ static bool is_mark_outdated(const struct legs_survey *survey, const struct leg_
 static uint32_t failed_uncommitted(const struct legs_survey *survey,
 				   const struct leg_states *states)
 {
+	/* A TICK may have been overtaken by the failures of all legs but one. */
+	uint64_t last_gen = states->gen + (uint32_t)__builtin_popcount(states->current);
 	uint32_t legs = 0;
 
 	for_each_leg(nr, states->current)
 		if (survey->witnesses.stale_gen[nr] > states->gen &&
-		    survey->witnesses.stale_gen[nr] <= states->gen + UNCOMMITTED_GENS)
+		    survey->witnesses.stale_gen[nr] <= last_gen)
 			legs |= leg_bit(nr);
 	return legs;
 }

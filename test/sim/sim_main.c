@@ -547,6 +547,7 @@ static void print_marks(void)
 
 /* As found_by[], for log format 2. */
 static const struct known_seed found_by_format2[] = {
+	{ CLASS_OUTAGE, SIM_TARGET, 1565 },	/* two failures overtook a TICK, then a crash */
 	{ CLASS_ARRAYS, SIM_TARGET, 729 },	/* two different records of one generation */
 	{ CLASS_ARRAYS, SIM_TARGET, 2628 },	/* the same, on a new log */
 	{ CLASS_PARTITION, SIM_TARGET, 180 },	/* the same, against a witness */
