@@ -495,8 +495,21 @@ static void voting_cluster(void)
 		"'3':{'votes':1}}}");
 }
 
+static size_t doubt_count(void)
+{
+	struct cm_errmsg err;
+	json_auto_t *answer = overview_what_if(answers, (char *[]){ "@east", NULL }, &err);
+
+	return json_array_size(doc_get(answer, "doubts"));
+}
+
 static void test_survival(void)
 {
+	voting_cluster();
+	set(1, "", "{'activation_mode':'degraded'}");
+	IS_U64(doubt_count(), 2, "a node whose activation mode is unknown is a doubt");
+	set_all("", "{'activation_mode':'degraded'}");
+	IS_U64(doubt_count(), 0, "and no other");
 	voting_cluster();
 	predicts("@east n1", "-");
 	predicts("@east @west", "no-copy");
