@@ -21,7 +21,8 @@ on 1 dd if=/dev/urandom of=/dev/vg/data bs=64k count=4 oflag=direct status=none
 kept /dev/vg/snap 1
 check_refusal 1 'snapshot' lvchange -asy vg/data
 check_inactive vg/data 2
-on 1 lvconvert --merge vg/snap
+on 1 'lvcreate -y -s -l1 -n other vg/data && lvextend -l2 vg/other && lvremove -y vg/other'
+on 1 timeout 300 lvconvert --merge vg/snap
 on 1 lvchange -an vg/data
 on 1 lvchange -aey vg/data
 wait_for 60 "the end of the merge" fails on 1 lvs vg/snap

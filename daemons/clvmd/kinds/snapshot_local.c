@@ -123,13 +123,20 @@ static int queue_start(const struct mir_snapshot *snapshot, bool is_beside_merge
 			     dmdev_create(&create, &info.dev, err);
 }
 
-int local_store_abort(const char *snapshot, struct cm_errmsg *err)
+/* A linear map holds no I/O, and takes no message. */
+static int queue_message(const char *snapshot, const char *message, struct cm_errmsg *err)
 {
 	struct data_device queue = queue_of(snapshot);
-	struct dmdev_info info;
-	int r = dmdev_info(queue.uuid, &info, err);
 
-	return r || !info.has_live_table ? r : dmdev_message(queue.uuid, "fail_if_no_path", err);
+	return dmdev_is_type(queue.uuid, "linear") ? 0 : dmdev_message(queue.uuid, message, err);
+}
+
+int local_store_abort(const char *snapshot, struct cm_errmsg *err)
+{
+	struct dmdev_info info;
+	int r = dmdev_info(queue_of(snapshot).uuid, &info, err);
+
+	return r || !info.has_live_table ? r : queue_message(snapshot, "fail_if_no_path", err);
 }
 
 bool local_store_fail_reads(const char *snapshot)
@@ -145,7 +152,7 @@ static void reserve_message(const char *snapshot, const char *message)
 	struct cm_errmsg ignored;
 
 	if (dmdev_has_target_version(LOCAL_STORE_QUEUE_TARGET, 1, 1))
-		(void)!dmdev_message(queue_of(snapshot).uuid, message, &ignored);
+		(void)!queue_message(snapshot, message, &ignored);
 }
 
 void local_store_open_reserve(const char *snapshot)
@@ -176,7 +183,7 @@ void local_store_keep_queueing(const char *snapshot)
 {
 	struct cm_errmsg ignored;
 
-	(void)!dmdev_message(queue_of(snapshot).uuid, "queue_if_no_path", &ignored);
+	(void)!queue_message(snapshot, "queue_if_no_path", &ignored);
 }
 
 int local_store_invalidate(const char *vg, const char *snapshot, struct cm_errmsg *err)
@@ -230,7 +237,6 @@ int local_store_record_invalid(const char *snapshot, struct cm_errmsg *err)
 
 int local_store_retry(const struct mir_snapshot *snapshot, uint32_t *cookie, struct cm_errmsg *err)
 {
-	struct data_device queue = queue_of(snapshot->dm_uuid);
 	char path[DEVICE_NUMBER_BYTES], message[LINE_BYTES];
 	int r;
 
@@ -238,7 +244,7 @@ int local_store_retry(const struct mir_snapshot *snapshot, uint32_t *cookie, str
 		cm_err_set(err, "a PV of its store is missing");
 		return -ENODEV;
 	}
-	r = dmdev_message(queue.uuid, "queue_if_no_path", err);
+	r = queue_message(snapshot->dm_uuid, "queue_if_no_path", err);
 	if (!r && !snapshot->mirror)	/* the PV may have another device now */
 		r = act_store_up(&snapshot->store, cookie, err);
 	if (!r)
@@ -246,7 +252,7 @@ int local_store_retry(const struct mir_snapshot *snapshot, uint32_t *cookie, str
 	if (r)
 		return r;
 	(void)snprintf(message, sizeof(message), "reinstate_path %s", path);
-	return dmdev_message(queue.uuid, message, err);
+	return queue_message(snapshot->dm_uuid, message, err);
 }
 
 /* ---- the targets ---- */
