@@ -12,6 +12,8 @@
 has_legs() { [ "$(get_lv 2 vg/data stripes)" = "$1" ]; }
 repair_dies() { # repair_dies PART VICTIM
 	wait_sync vg/data
+	# The last repair may have added a disk log.
+	[ -z "$(get_lv 1 vg/data mirror_log)" ] || on 1 lvconvert --mirrorlog core vg/data
 	writers_start /dev/vg/data 600 2048 100
 	sleep 1
 	on 3 pkill -STOP -o -x clvmd	# before a refresh there has the operation lock
