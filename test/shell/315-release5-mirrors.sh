@@ -1,5 +1,4 @@
 #!/bin/bash
-#!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # 315-release-mirrors.sh with the fifth release.
 # long

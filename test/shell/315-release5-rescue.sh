@@ -1,5 +1,4 @@
 #!/bin/bash
-#!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Rescue reads what the fifth release has left on each array in a power cut.
 # long
