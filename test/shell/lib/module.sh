@@ -67,8 +67,9 @@ module_make() { # module_make DEST
 programs_make() { # programs_make DEST
 	local programs
 	make --no-print-directory -s -C "$build/test" kmod-programs &&
-		mapfile -t programs < <(find "$build/test/kmod" -name 'test_*' ! -name '*.*') &&
-		install -D -t "$1/usr/local/lib/cmirror-kmod" "${programs[@]}" &&
+		mapfile -t programs < <(basename -s .c "$top"/test/kmod/test_*.c) &&
+		install -D -t "$1/usr/local/lib/cmirror-kmod" \
+			"${programs[@]/#/$build/test/kmod/}" &&
 		test_module_make reject "$1" W=1 KCFLAGS=-Werror
 }
 
