@@ -217,6 +217,7 @@ static const char *error_name(int result)
 		return DBUS_ERROR_LIMITS_EXCEEDED;
 	case -ETIMEDOUT:
 		return DBUS_ERROR_TIMEOUT;
+	case CM_E_CLU_VERSION:
 	case -EOPNOTSUPP:
 		return DBUS_ERROR_NOT_SUPPORTED;
 	case -EAGAIN:
