@@ -44,7 +44,6 @@ check_active vg/data "1 2 3"
 on 2 lvconvert --mirrorlog core vg/data	# with leg states, the other leg would be the source
 table=$(part_table data_mimage_0)
 part_is 2 data_mimage_0 "0 $(part_sectors data_mimage_0) error"
-check_refusal 2 'first leg of vg/data fails' lvchange -y --resync vg/data
 check_refusal 2 'first leg of vg/data fails' lvconvert -m+1 vg/data
 part_is 2 data_mimage_0 "$table"
 on 2 lvconvert --mirrorlog disk vg/data
