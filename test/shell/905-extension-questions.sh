@@ -119,6 +119,7 @@ part_patient() {
 extension_begin
 on 1 'vgchange -qq -s 1M vg && lvcreate -qq -y -m1 -L8M -n data vg'
 on 2 lvcreate -qq -y -m0 -aey -L2M -n line vg
+word_fill data none 8	# an earlier script may have left "old" in these extents
 word_fill data old 2
 parts='pipe terminal stopped plain forwarded test other_lock activation tag no_room patient'
 for part in ${CM_PARTS:-$parts}; do
