@@ -9,10 +9,13 @@
 
 said=$RIG_DIR/log/bg-question
 
-# ask NODE COMMAND: it gets its input from /tmp/input, and has asked when this returns.
 ask() {
 	before=$(lv_list)
 	on 1 lvcreate -qq -s -L1M -n snap vg/data
+	question "$@"
+}
+# question NODE COMMAND: it gets its input from /tmp/input, and has asked when this returns.
+question() {
 	on "$1" 'rm -f /tmp/input; mkfifo /tmp/input'
 	bg "$1" question "exec 0<> /tmp/input; $2"
 	wait_for 30 "the question of $2" grep -q 'y/n' "$said"
@@ -35,6 +38,19 @@ gives_way() {
 part_pipe() {
 	ask 2 'lvremove vg/line'
 	gives_way
+}
+
+# On the node that extends, the command also keeps clvmd from reading the metadata.
+part_server() {
+	local server
+	on 1 lvcreate -qq -s -L1M -n snap vg/data
+	logged 'vg/snap: the server is now on'
+	server=$(sed -n 's/.*vg.snap: the server is now on n//p' "$RIG_DIR"/log/syslog-? | tail -1)
+	on "$server" lvcreate -qq -y -m0 -aey -L1M -n beside vg
+	question "$server" 'lvremove vg/beside'
+	snapshot_fill
+	fails bg_wait question
+	on "$server" lvremove -qq -y vg/beside
 }
 
 part_terminal() {
@@ -89,12 +105,16 @@ part_tag() {
 
 # The store is above its threshold, and this question is about the room that it needs.
 part_no_room() {
+	local server
 	on 1 lvcreate -qq -s -L1M -n snap vg/data
-	on 2 lvm.plain lvcreate -qq -y -aey -l100%FREE -n filler vg
+	on 1 lvm.plain lvcreate -qq -y -an -Zn -l100%FREE -n filler vg
 	on 1 dd if=/dev/zero of=/dev/vg/data bs=64k count=13 seek=64 oflag=direct status=none
-	wait_for 30 "a vain extension" grep -q 'vg/data are not extended' "$RIG_DIR/log/syslog-1"
-	bg 2 question '(sleep 20; echo y) | lvremove vg/filler'
+	logged 'vg/data are not extended'
+	server=$(grep -l 'vg/data are not extended' "$RIG_DIR"/log/syslog-?)
+	bg $((3 - ${server##*-})) question \
+		'lvm.plain lvchange -aey vg/filler && (sleep 20; echo y) | lvremove vg/filler'
 	bg_wait question 60
+	has 'y/n' < "$said"
 	on 1 lvremove -qq -y vg/snap
 }
 
@@ -121,7 +141,7 @@ on 1 'vgchange -qq -s 1M vg && lvcreate -qq -y -m1 -L8M -n data vg'
 on 2 lvcreate -qq -y -m0 -aey -L2M -n line vg
 word_fill data none 8	# an earlier script may have left "old" in these extents
 word_fill data old 2
-parts='pipe terminal stopped plain forwarded test other_lock activation tag no_room patient'
+parts='server pipe terminal stopped plain forwarded test other_lock activation tag no_room patient'
 for part in ${CM_PARTS:-$parts}; do
 	echo "== $part, after $SECONDS s"
 	"part_$part"

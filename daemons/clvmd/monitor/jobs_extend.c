@@ -196,16 +196,17 @@ static bool is_worth_the_lock(const struct extension *e)
 static int stores_extend(struct extension *e, const struct autoextend_policy *policy,
 			 struct cm_errmsg *err)
 {
+	/* A command at a question gives way to this. On its own node it also blocks the read. */
+	void *extension = vg_lockspace_extension_begin(e->origin->record.vg);
 	int r = metadata_load(e, err) ?: plan(e, policy, err);
-	void *extension = NULL;
+	bool is_planned = !r;
 	struct cm_errmsg why;
 
-	if (r)
-		return r;
-	/* A command that holds the VG lock at a question gives way to this. */
-	if (is_worth_the_lock(e))
-		extension = vg_lockspace_extension_begin(e->origin->record.vg);
-	for (uint32_t i = 0; e->mir && i < e->count; i++) {
+	if (is_planned && !is_worth_the_lock(e)) {
+		vg_lockspace_extension_end(extension);
+		extension = NULL;
+	}
+	for (uint32_t i = 0; is_planned && e->mir && i < e->count; i++) {
 		int result = store_extend(e, i, &why);
 
 		if (result && !r) {
