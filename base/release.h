@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* release.h - which releases can share a cluster with this one. debian/cmirror.preinst agrees. */
+/* release.h - which releases can share a cluster with this one. debian/old-release.sh agrees. */
 #ifndef CM_BASE_RELEASE_H
 #define CM_BASE_RELEASE_H
 
