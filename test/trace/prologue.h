@@ -86,6 +86,14 @@
 	"view 2 1 ...\n" \
 	"flow ...\n"
 
+/* Node n has marks that are idle. After their TICK, it begins the flush that lets them go. */
+#define BATCH_FLUSHES(n) \
+	"wait 5000\n" \
+	"wait 5000\n" \
+	"wait 5000\n" \
+	"wait 1000\n" \
+	"> " #n " flush\n"
+
 /* The daemon of node 1 dies; what it had sent is lost, and its oos lock is not in the way. */
 #define DAEMON_1_DIES \
 	"stop 1\n" \

@@ -134,11 +134,11 @@ static const char suspect[] =
 static const char suspect_failed[] =
 	"nosync\n" ACTIVE_2
 	"notices 1\n"
-	"setsync 2 3 0 ...\n"
-	"disk 2 ...\n"
-	"deliver ...\n"
-	"deliver\n"
-	"> 1 notice of 2: leg failed, 0 of 1\n"
+	"error 2 2\n"
+	"> 2 send LEG_REPORT\n"
+	"deliver 1\n"
+	"> 1 notice of 2: leg failed, 0 of 0\n"
+	"> 1 notice of 2: leg changed, 1 of 1\n"
 	"suspect 1 1\n> 1 refuses: failed\n";
 
 static const char log_failed[] =

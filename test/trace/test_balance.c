@@ -22,8 +22,6 @@ static const char node_fails[] =
 	"flow ...\n"
 	READS(1, any);
 
-static const char format_1[] = "nosync\n" START_2 TARGET(1) READS(1, first);
-
 static const char without_module[] =
 	"mirrored\nnosync\n" START_2 TARGET(1) ACTIVATE(2)
 	"setsync 2 3 0 ...\n"
@@ -38,7 +36,6 @@ int main(void)
 {
 	trace_play("not until a failed node's dirty bits are merged", node_fails);
 	trace_play("also beside dm-mirror, which always writes every current leg", without_module);
-	trace_play("never with log format 1", format_1);
 	trace_play("not without quorum", no_quorum);
 	return tap_done();
 }

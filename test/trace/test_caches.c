@@ -4,7 +4,8 @@
 #include "test/trace/legs_script.h"
 #include "test/trace/trace.h"
 
-#define PLACED TWO_MODULES DO("pvs 1") DO("pvs 2")
+#define PLACED_ON(shape) TWO_MODULES_ON(shape) DO("pvs 1") DO("pvs 2")
+#define PLACED PLACED_ON(mirrored)
 
 static const char other_flush[] =
 	PLACED "kmarks 2 8\n" DO("pverror 1 7")
@@ -34,7 +35,7 @@ static const char path_lost[] =
 
 /* A leg without a log copy takes no test write, so node 2 reads its PV. */
 #define PV_IS_READ(cut) \
-	"logapart\n" PLACED "cut 2 " #cut "\nerror 2 4 ...\ndeliver ...\npvread 2 ...\n"
+	PLACED_ON(logapart) "cut 2 " #cut "\nerror 2 4 ...\ndeliver ...\npvread 2 ...\n"
 
 static const char pv_answers[] =
 	PV_IS_READ(0) IS("deliver\nwait 1", "2 send PV_TESTED\n> 2 send PV_TESTED");
@@ -45,7 +46,8 @@ static const char no_leg_can_fail[] =
 	IS("show 1", "slot0\n> oos 3");
 
 /* Node 2 has written region 3, and leaves. Node 1 gets the error, but has yet to report it. */
-#define LEAVING TWO_STOCK DO("legs 2") DO("mark 2 3") DO("clear 2 3")
+#define LEAVING_ON(shape) TWO_STOCK_ON(shape) DO("legs 2") DO("mark 2 3") DO("clear 2 3")
+#define LEAVING LEAVING_ON(mirrored)
 
 static const char error_unreported[] =
 	LEAVING "error 1 2 ...\nhang 1\n" SUSPEND(2) DO("land 1") DO("wait 5000")
@@ -59,7 +61,7 @@ static const char log_write_in_flight[] =
 
 /* Dirty bits are still cleared while only a log copy is away. */
 static const char log_copy_away[] =
-	"logapart\n" TWO_STOCK DO("error 1 2") SUSPEND(1) SUSPEND(2) DO("dtr 1") DO("dtr 2")
+	TWO_STOCK_ON(logapart) DO("error 1 2") SUSPEND(1) SUSPEND(2) DO("dtr 1") DO("dtr 2")
 	DO("pin 1") ACTIVATE(1) DO("pin 2") ACTIVATE(2) IS("states 1", "current failed")
 	DO("legs 2") DO("mark 2 3") DO("clear 2 3")
 	"error 1 4 ...\nhang 1\n" SUSPEND(2) DO("land 1") DO("wait 5000")
@@ -67,7 +69,7 @@ static const char log_copy_away[] =
 
 /* That copy fails while the TICK awaits node 1's log write, and its commit awaits nothing. */
 static const char log_copy_fails_in_tick[] =
-	"logapart\n" LEAVING "mark 1 5 ...\nhang 1\nflow ...\n" SUSPEND(2) DO("error 1 2")
+	LEAVING_ON(logapart) "mark 1 5 ...\nhang 1\nflow ...\n" SUSPEND(2) DO("error 1 2")
 	DO("wait 1000") IS("states 1", "current failed") DO("wait 4000")
 	IS("show 1", "slot0\n> oos 3");
 

@@ -170,14 +170,17 @@ static const char replayed[] =
 
 /* ---- when there is none ---- */
 
+/* A table with other legs is not admitted at all (L12). */
 static const char other_legs[] =
-	"gen 1\n"
 	START_2 ACTIVATE(1)
-	"legs 1 ...\n"
-	"gen 2\n"
-	ACTIVATE(2)
-	"wait 1000\n"
-	"wait 1000\n";
+	"otherlegs\n"
+	JOIN(2)
+	"flow\n"
+	"wait 30000\n"
+	"> 2 reply RESUME 0\n"
+	"> 2 send LEAVE\n"
+	"mark 2 3\n"
+	"> 2 reply MARK_REGION -5\n";
 
 static const char suspended[] =
 	ACTIVE_2
@@ -297,8 +300,8 @@ static const char unproven[] =
 	"> 1 reply GET_SYNC_COUNT 0 0\n";
 
 /*
- * The nodes are cut apart, both with quorum. Node n writes the region, and much later it is proven
- * dead: its mark would have gone long since, as a region out of sync needs none.
+ * The nodes are cut apart, both with quorum. Node n writes the region and is suspended before it is
+ * proven dead. Its mark would go with the suspend, as a region out of sync needs none.
  */
 #define WRITTEN_APART(n) \
 	"view 2 1 ...\n" \
@@ -308,11 +311,8 @@ static const char unproven[] =
 	"mark " #n " 0 ...\n" \
 	"flow ...\n" \
 	"clear " #n " 0 ...\n" \
-	"wait 6000 ...\n" \
-	"flow ...\n" \
-	"wait 6000 ...\n" \
-	"flow ...\n" \
-	"wait 6000 ...\n" \
+	"presuspend " #n " ...\n" \
+	"postsuspend " #n " ...\n" \
 	"flow ...\n" \
 	"stop " #n "\n"
 

@@ -8,9 +8,8 @@
 
 #define CUTS 16	/* more than the writes of the conversion and the merges */
 
-#define OLD "nosync\ngen 1\n" ACTIVE_2
-#define DIRTY OLD DO("mark 1 3") DO("mark 2 5")
-#define UPGRADE "mirrored\nsinglelog\n"
+/* Node 1 had region 3 dirty, and node 2 region 5. */
+#define DIRTY "legtraffic\nformat1 0x8 0x20\n"
 #define OPEN(boot) POWER_CUT(boot, 0) DO("pin 1") DO("resume 1") DO("legs 1")
 
 /* Each of these regions may differ between the legs, and only the first leg is sure to be right. */
@@ -18,29 +17,24 @@
 	IS("show 1", "slot0\n> oos 3 5") IS("states 1", "current syncing, missed 2")
 
 static const char clean[] =
-	OLD DO("legs 1") DO("legs 2") SUSPEND(1) SUSPEND(2) UPGRADE
-	POWER_CUT(2, 0) DO("pin 1") IS("states 1", "current current");
+	"format1 0 0\n" POWER_CUT(2, 0) DO("pin 1") IS("states 1", "current current");
 
 /* The last cut of interrupted() comes too late to change anything. */
-static const char dirty[] = DIRTY UPGRADE "writes 16\n" OPEN(2) ONLY_DIRTY_REGIONS_ARE_COPIED;
+static const char dirty[] = DIRTY "writes 16\n" OPEN(2) ONLY_DIRTY_REGIONS_ARE_COPIED;
 
 static const char first_leg_missing[] =
-	DIRTY UPGRADE POWER_CUT(2, 1) DO("pin 1 1") IS("pinned 1", "refused: stale");
+	DIRTY POWER_CUT(2, 1) DO("pin 1 1") IS("pinned 1", "refused: stale");
 
 static const char second_leg_missing[] =
-	DIRTY UPGRADE POWER_CUT(2, 2) DO("pin 1 1") DO("resume 1") DO("legs 1")
+	DIRTY POWER_CUT(2, 2) DO("pin 1 1") DO("resume 1") DO("legs 1")
 	IS("states 1", "current failed, missed 2, needs a table");
-
-static const char joins_format_1[] =
-	"nosync\ngen 1\n" START_2 ACTIVATE(1) UPGRADE "ctr 2 ...\n" DO("pin 2")
-	IS("pinned 2", "waiting") DO("mark 1 3") IS("show 1", "slot0 3\n> oos");
 
 static void interrupted(unsigned int first_lost)
 {
 	char name[64], script[2048];
 
 	(void)snprintf(name, sizeof(name), "a power cut before write %u of it", first_lost);
-	(void)snprintf(script, sizeof(script), DIRTY UPGRADE "writes %u\n" OPEN(2) "writes 0\n"
+	(void)snprintf(script, sizeof(script), DIRTY "writes %u\n" OPEN(2) "writes 0\n"
 		       OPEN(3) ONLY_DIRTY_REGIONS_ARE_COPIED, first_lost);
 	trace_play(name, script);
 }
@@ -53,6 +47,5 @@ int main(void)
 		interrupted(write);
 	trace_play("that log does not start without its first leg", first_leg_missing);
 	trace_play("it starts without the second one", second_leg_missing);
-	trace_play("a log that runs with format 1 admits no table of format 2", joins_format_1);
 	return tap_done();
 }

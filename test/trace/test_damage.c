@@ -76,6 +76,19 @@ static const char header[] =
 	"work 1\n"
 	"> 1 reply GET_RESYNC_WORK 0 1 0\n";
 
+/* The same once the first generation is committed, which no longer holds the copy back. */
+static const char unproven[] =
+	ACTIVE_2
+	"stop 2\n"
+	"view 2 1 ...\n"
+	"flow ...\n"
+	"legs 1\n"
+	"wait 5000\n"
+	"dead 1 2 ...\n"
+	"flow ...\n"
+	"work 1\n"
+	"> 1 reply GET_RESYNC_WORK 0 1 0\n";
+
 static const char both[] =
 	TWO_RUN ALL_DIE
 	"# neither copy is left; the kernel of node 2 runs, and its daemon is about to hear of it\n"
@@ -287,11 +300,10 @@ static const char guessed[] =
 
 static const char legs[] =
 	"nosync\n"
-	"gen 1\n"
 	START_1 ACTIVATE(1)
 	"stop 1\n"
 	"lock free\n"
-	"gen 2\n"
+	"otherlegs\n"
 	"start 1 2\n"
 	"view 2 1 ...\n"
 	"flow ...\n"
@@ -323,9 +335,7 @@ static const char founded_again[] =
 	"setsync 1 5 0 ...\n"
 	"flow ...\n"
 	"clear 1 5 ...\n"
-	"wait 5000 ...\n"
-	"wait 5000 ...\n"
-	"wait 5000 ...\n"
+	BATCH_FLUSHES(1)
 	"flow ...\n"
 	"show 1\n"
 	"> slot0\n"
@@ -470,6 +480,7 @@ int main(void)
 	trace_play("either copy of the superblock knows who runs: copy 1 is lost", copy_1);
 	trace_play("a joiner hears of its slot when both copies have it", joining);
 	trace_play("a torn header does not forget who runs", header);
+	trace_play("nothing is copied before a lost node is fenced", unproven);
 	trace_play("without a superblock whoever may run is waited for", both);
 	trace_play("an unreadable log is not a new one", unread);
 	trace_play("a slot that only its owner cannot read is written before a mark holds",

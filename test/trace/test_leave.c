@@ -29,20 +29,25 @@
 
 /* ---- flushes ---- */
 
-/* While a table runs: the disk says it once, so no later flush counts, and the region is copied. */
+/* No leg is to blame, so the next flush counts. */
 static const char batch[] =
-	WRITTEN
-	"wait 5000\n"
-	"wait 5000\n"
+	WRITTEN BATCH_FLUSHES(1)
+	"unflushed 1\n"
 	"wait 5000\n"
 	"> 1 flush\n"
+	"flushed 1\n"
+	"> 1 write slot0\n";
+
+/* The disk says it once, so no later flush counts, and the region is copied. */
+static const char batch_of_leg[] =
+	WRITTEN BATCH_FLUSHES(1)
+	"error 1 2\n"
+	"> 1 send LEG_REPORT\n"
 	"unflushed 1\n"
-	"> 1 send HEALTH\n"
 	"flow ...\n"
-	"reload 1\n"
-	"> 1 needs another table\n"
 	"wait 5000\n"
-	"wait 5000\n"
+	"> 1 flush\n"
+	"flushed 1\n"
 	SUSPENDS
 	"flushed 1\n"
 	"> 1 send OOS_SET 0x8\n"
@@ -51,14 +56,12 @@ static const char batch[] =
 /* Region 3 is written again while the legs are flushed: that write is not (L11). */
 static const char written_again[] =
 	WRITTEN
-	"wait 5000\n"
-	"wait 5000\n"
-	"wait 5000\n"
-	"> 1 flush\n"
+	BATCH_FLUSHES(1)
 	"mark 1 3 ...\n"
 	"clear 1 3 ...\n"
 	"flushed 1\n"
 	"wait 5000\n"
+	"wait 1000\n"
 	"> 1 flush\n"
 	"flushed 1\n"
 	"> 1 write slot0\n";
@@ -68,10 +71,7 @@ static const char written_on[] =
 	WRITTEN
 	"mark 1 4 ...\n"
 	"flow ...\n"
-	"wait 5000\n"
-	"wait 5000\n"
-	"wait 5000\n"
-	"> 1 flush\n"
+	BATCH_FLUSHES(1)
 	"flow ...\n"
 	"show 1\n"
 	"> slot0 4\n"
@@ -101,6 +101,7 @@ static const char handed_back[] =
 	"kwrite 1 8\n"
 	"klook 1 100 5 4 8 ...\n"
 	"deliver ...\n"
+	"disk 1\n"
 	"unflushed 1\n"
 	"> 1 send OOS_SET 0x8\n"
 	IS_OUT_OF_SYNC;
@@ -243,6 +244,7 @@ static const char out_of_sync_under_way[] =
 int main(void)
 {
 	trace_play("a mark stays when the legs were not flushed", batch);
+	trace_play("and through later flushes, if a leg has failed it", batch_of_leg);
 	trace_play("so it does when its region is written meanwhile", written_again);
 	trace_play("or has been all the time", written_on);
 	trace_play("at the end its region is out of sync then", unflushed);

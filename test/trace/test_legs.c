@@ -204,7 +204,7 @@ static const char flush_before_suspend[] =
 
 /* The only member is told to copy region 0, and its cmirrord restarts. */
 #define FORGOTTEN_COPY \
-	"mirrored\nnosync\n" START_1 ACTIVATE(1) DO("suspect 1 1") SUSPEND(1) DO("resume 1") \
+	IN_SYNC(mirrored) START_1 ACTIVATE(1) DO("suspect 1 1") SUSPEND(1) DO("resume 1") \
 	DO("legs 1") DO("wait 5000") IS("work 1", "1 reply GET_RESYNC_WORK 0 1 0") \
 	DAEMON_1_DIES "start 1\n" DO("view 2 1") ACTIVATE(1) \
 	IS("states 1", "current current, waits for 1")

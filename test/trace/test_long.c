@@ -120,10 +120,13 @@ static const char written_behind_flush[] =
 	"mark 1 0 ...\n"
 	"disk 1 ...\n"
 	"clear 1 0 ...\n"
-	"wait 6000 ...\n"
-	"wait 6000 ...\n"
+	"presuspend 1 ...\n"
+	"deliver ...\n"
+	"postsuspend 1\n"
+	"> 1 flush\n"
 	"unflushed 1 1\n"
-	"> 1 send HEALTH\n";
+	"wait 5000\n"
+	"> 1 send OOS_SET 0x1\n";
 
 static const char busy[] =
 	FIRST_CLAIM(64)

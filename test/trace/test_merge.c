@@ -167,6 +167,7 @@ static const char before_it_has_read[] =
 	"own 2\n"
 	"> 2 read sb0\n"
 	"> 2 read sb1\n"
+	"> 2 prove 1\n"
 	"# a slot is free now: a change of the superblock\n"
 	"presuspend 3 ...\n"
 	"deliver ...\n"

@@ -159,6 +159,7 @@ static const char gone_never_lent[] =
 	"kwrite 1 24\n"
 	"dtr 1 100 ...\n"
 	"flow ...\n"
+	LATER(5000) LATER(10000)
 	"view 2 1 ...\n"
 	"flow ...\n"
 	LATER(100)
@@ -275,6 +276,7 @@ static const char out_of_sync_unread[] =
 	"> 1 flush\n"
 	"# no slot page without region 3 before that write has ended\n"
 	"flushed 1\n"
+	"wait 5000\n"
 	"> 1 send OOS_SET 0x8\n"
 	"disk 1 ...\n"
 	"flow ...\n"

@@ -101,7 +101,7 @@ static const char in_large_merge[] =
 	"nosync\n"
 	MARKED_2_DIES
 	"dead 1 2 ...\n"
-	FAIL_IN_VAIN(1, 31)
+	FAIL_IN_VAIN(1, 29)
 	"fail 1\n"
 	"> 1 read classic\n";
 
@@ -322,10 +322,7 @@ static const char slot_hangs[] =
 	"mark 2 5 6 ...\n"
 	"flow ...\n"
 	"clear 2 6 ...\n"
-	"wait 5000 ...\n"
-	"wait 5000 ...\n"
-	"wait 5000\n"
-	"> 2 flush\n"
+	BATCH_FLUSHES(2)
 	"flushed 2\n"
 	"> 2 write slot1\n"
 	"hang 2\n"
@@ -337,8 +334,10 @@ static const char slot_hangs[] =
 	"flushed 2 ...\n"
 	"deliver ...\n"
 	"deliver ...\n"
+	"wait 5000\n"
+	"> 2 send OOS_SET 0x20\n"
 	"deliver ...\n"
-	"wait 10000\n"
+	"wait 5000\n"
 	"> 2 reply POSTSUSPEND 0\n"
 	"flow ...\n"
 	ACTIVATE(3)
@@ -392,14 +391,14 @@ static const char torn_twice[] =
 	"own 1\n"
 	"> 1 read sb0\n"
 	"> 1 read sb1\n"
+	"> 1 prove 2\n"
 	"disk 1 2\n"
 	"> 1 read oos\n"
 	"disk 1\n"
 	"> 1 send DISK_OOS\n"
 	"deliver\n"
 	"> 1 write oos\n"
-	"> 1 write sb0\n"
-	"> 1 prove 2\n";
+	"> 1 write sb0\n";
 
 /* Node 1 is alone, its daemon is restarted under a table that runs, and reads in vain. */
 #define REPLAY_READS \

@@ -93,6 +93,7 @@ static const char claimed[] =
 	"> 2 send STATE\n"
 	"> 2 send STATE_DONE\n"
 	"> 1 push oos ffff\n"
+	"> 1 push legs\n"
 	"> 1 push mode all durable\n"
 	"> 1 push freeze\n"
 	"> 1 reply RESUME 0\n"

@@ -8,7 +8,13 @@
 	"nosync\n" START_1 ACTIVATE(1) \
 	"legs 1 ...\n"
 
-/* A leg has failed for node 1, which had a write to region 5 under way. */
+/*
+ * Plain LVM has left this region out of sync, so leg B is syncing. Only then can an answer be 0, as
+ * also after ACTIVE_2 on a blank log.
+ */
+#define SYNCING(region) "plain " #region "\n" ACTIVE_2
+
+/* A write of node 1 to region 5 has failed, and it is not known yet on which leg. */
 #define LEG_FAILS \
 	"setsync 1 5 0 ...\n" \
 	"flow ...\n"
@@ -40,9 +46,9 @@ static const char one_pass[] =
 	"reload 2\n"
 	"> 2 needs another table\n";
 
-/* As LEG_FAILS, of two nodes in sync: both know, and the out-of-sync bit is not on disk yet. */
-#define BIT_UNDER_WAY(region) \
-	"nosync\n" ACTIVE_2 \
+/* As LEG_FAILS, in a region that was in sync: both know, and its bit is not on disk yet. */
+#define BIT_UNDER_WAY(region, last) \
+	SYNCING(last) \
 	"setsync 1 " #region " 0 ...\n" \
 	"disk 1 ...\n" \
 	"deliver\n" \
@@ -51,7 +57,7 @@ static const char one_pass[] =
 
 /* A write that is told 0 is not marked: the bit has to stand for the mark (L27). */
 static const char bit_under_way[] =
-	BIT_UNDER_WAY(5)
+	BIT_UNDER_WAY(5, 15)
 	"# a read is kept from the other leg at once\n"
 	"insync 2 5\n"
 	"> 2 reply IN_SYNC 0 0\n"
@@ -129,7 +135,7 @@ static const char routed[] =
 /* Reads below the hint use up the tokens, too: the next one is a read all the same. */
 static const char bit_and_reads[] =
 	"regions 90\n"
-	BIT_UNDER_WAY(85)
+	BIT_UNDER_WAY(85, 89)
 	"remote 2 0 ...\n"
 	ASKS_70("insync 2 ")
 	"insync 2 85\n"
@@ -144,7 +150,7 @@ static const char bit_and_reads[] =
 /* More writes in one pass than there are tokens: any question may be of one. */
 static const char bit_and_many[] =
 	"regions 80\n"
-	BIT_UNDER_WAY(5)
+	BIT_UNDER_WAY(5, 79)
 	ASKS_70("remote 2 ")
 	"remote 2 5 ...\n"
 	"insync 2 5 ...\n"
@@ -165,12 +171,11 @@ static const char copied[] =
 	"insync 1 1\n"
 	"> 1 reply IN_SYNC 0 0\n";
 
-/* Its kernel takes all for in sync, and does not ask before it writes (L1). */
+/* Its kernel takes all below its hint for in sync, and does not ask before it writes (L1). */
 static const char hinted[] =
-	"nosync\n"
-	ACTIVE_2
-	"count 2\n"
-	"> 2 reply GET_SYNC_COUNT 0 16\n"
+	SYNCING(15)
+	"remote 2 0\n"
+	"> 2 reply IS_REMOTE_RECOVERING 0 0 15\n"
 	LEG_FAILS
 	"insync 2 5\n"
 	"> 2 reply IN_SYNC 0 1\n"
@@ -179,8 +184,7 @@ static const char hinted[] =
 
 /* So it may be with one that a former daemon has told. */
 static const char replayed[] =
-	"nosync\n"
-	ACTIVE_2
+	SYNCING(15)
 	DAEMON_2_RESTARTS
 	ACTIVATE(2)
 	LEG_FAILS
@@ -264,6 +268,14 @@ static const char failed_count[] =
 	"setsync 1 5 0 ...\n"
 	"disk 1 ...\n"
 	"count 1\n"
+	"> 1 reply GET_SYNC_COUNT 0 15\n"
+	"# also in the next table\n"
+	"hold 1\n"
+	"presuspend 1 ...\n"
+	"postsuspend 1 ...\n"
+	"ctr 1 101 ...\n"
+	"resume 1 101 ...\n"
+	"count 1 101\n"
 	"> 1 reply GET_SYNC_COUNT 0 15\n";
 
 /* clvmd removes a lost first leg by itself only if no write can have reached that leg alone. */

@@ -4,7 +4,7 @@
 #include "test/trace/legs_script.h"
 #include "test/trace/trace.h"
 
-#define ONE_STOCK "mirrored\nnosync\n" START_1 ACTIVATE(1) DO("legs 1")
+#define ONE_STOCK IN_SYNC(mirrored) START_1 ACTIVATE(1) DO("legs 1")
 #define WRITE(region) DO("mark 1 " #region) DO("clear 1 " #region)
 #define BATCH DO("wait 5000")
 #define RELOAD "hold 1 ...\n" SUSPEND(1) DO("pin 1")

@@ -58,7 +58,6 @@ static const char order[] =
 	"# no superblock before its marks are out of sync on disk: power may fail between the two\n"
 	"deliver\n"
 	"> 2 write oos\n"
-	"> 2 prove 1\n"
 	"disk 2\n"
 	"> 2 send OOS_DURABLE\n"
 	"deliver\n"
@@ -192,6 +191,7 @@ static const char under_way[] =
 	"> 1 reply CLEAR_REGION 0\n"
 	"wait 5000\n"
 	"wait 5000\n"
+	"wait 1000\n"
 	"> 1 flush\n"
 	"flushed 1\n"
 	"> 1 write slot0\n";

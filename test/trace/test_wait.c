@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* test_wait.c - why recovery waits, and the confirmation that a replaced machine is off. */
 #include "test/lib/tap.h"
-#include "test/trace/prologue.h"
+#include "test/trace/legs_script.h"
 #include "test/trace/trace.h"
 
 static const char confirmed[] =
@@ -103,13 +103,10 @@ static const char log_write[] =
 	"waits 1\n"
 	"> 1 waits: log-failed 1\n";
 
+/* Leg B returns, and node 2 has the layout without it. */
 static const char legs_differ[] =
-	"gen 1\n"
-	START_2 ACTIVATE(1)
-	"gen 2\n"
-	ACTIVATE(2)
-	"waits 1\n"
-	"> 1 waits: legs-differ 2\n";
+	START_2 TARGET(1) DO("ksays 1 2") "ctr 2 ...\n" DO("pin 2") DO("wait 2000") REACH(2)
+	IS("waits 1", "1 waits: legs-differ 2");
 
 static const char stalled[] =
 	START_1

@@ -103,9 +103,11 @@ static bool play_disk(struct trace_node *n, const struct line *l, int result)
 {
 	uint64_t i, count = l->word_count > 2 ? number(l, 2) : 1;
 
-	for (i = 0; i < count; i++)
+	for (i = 0; i < count; i++) {
 		if (!trace_disk(n, result))
 			return false;
+		trace_routine_complete(n->t);
+	}
 	return true;
 }
 
@@ -252,24 +254,22 @@ static bool play_setting(struct trace *t, const struct line *l)
 
 	if (!strcmp(cmd, "nosync"))
 		t->is_nosync = true;
-	else if (!strcmp(cmd, "core"))
-		t->is_core = true;
-	else if (!strcmp(cmd, "mirrored"))
-		t->is_mirrored = true;
-	else if (!strcmp(cmd, "logapart"))
-		t->has_log_apart = true;
-	else if (!strcmp(cmd, "singlelog"))
-		t->has_single_log = true;
+	else if (!strcmp(cmd, "legtraffic"))
+		t->shows_routine = true;
+	else if (!strcmp(cmd, "otherlegs"))
+		t->legs_hash++;
+	else if (!strcmp(cmd, "plain"))
+		trace_image_plain(t, number(l, 1));
+	else if (!strcmp(cmd, "format1"))
+		trace_image_format_1(t, number(l, 1), number(l, 2));
 	else if (!strcmp(cmd, "writes"))
 		t->writes_until_cut = (uint32_t)number(l, 1);
 	else if (!strcmp(cmd, "pushes"))
 		t->shows_pushes = true;
-	else if (!strcmp(cmd, "gen"))
-		t->gen = (uint32_t)number(l, 1);
 	else if (!strcmp(cmd, "short"))
 		t->short_regions = (uint32_t)number(l, 1);
 	else
-		return false;
+		return trace_legs_select(t, cmd);
 	return true;
 }
 
@@ -396,6 +396,7 @@ static bool run(struct trace *t, const char *script, char *why, size_t size)
 			snprintf(why, size, "line %u: \"%.200s\" cannot be done", nr, want);
 			return false;
 		}
+		trace_routine_complete(t);
 		if (l.drops) {
 			t->out_len = 0;
 			t->out[0] = '\0';

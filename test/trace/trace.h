@@ -26,7 +26,11 @@
  *	blank			the log device is another one, all zero
  *	writes NUMBER		that log write and all later ones are lost; with 0, none is
  *	lock free		the oos lock: its owner has been fenced
- *	nosync | gen GEN | core	from now on tables are made so
+ *	nosync			from now on tables are made so
+ *	otherlegs		and with another hash of their legs
+ *	plain REGION		the log is as plain LVM leaves it, with that region out of sync
+ *	format1 DIRTY DIRTY	it has format 1, with these dirty bits of nodes 1 and 2; if there
+ *				are none, it was closed
  *	short REGIONS		of daemons that start from now on: a longer claim is a long one
  *	forget N		what N's former daemon has left in /run is gone
  *	own N | dead N M | legs N	completions
@@ -56,10 +60,14 @@
  *	flow			all of the above that is pending, until nothing is
  *	# ...			a comment
  *
- * After "mirrored", tables have log format 2 with two legs and two log copies; LEGS is a mask.
- * After "logapart" too, B is only a log copy, and the second data leg has the mask 4 and no log.
- * After "singlelog" instead, the only log has the mask 4, and is the device of earlier tables.
+ * LEGS is a mask, in which 1 is leg A and 2 is leg B. Tables have a single log, with the mask 4.
+ * After "mirrored", A and B each have a log copy instead, and after "core" there is no log.
+ * After "logapart", B is only a log copy, and the second data leg has the mask 4 and no log.
  *
+ * The harness completes the routine traffic of the leg states after each command, and it does not
+ * come out: leg records, witness files, the module's dirty bits, LEG_ACK, LEG_COMMIT and TICK.
+ *
+ *	legtraffic		from now on that traffic is pending like any other
  *	cut N LEGS		N's requests to these log copies fail
  *	error lag reach offline online N LEGS	the events of these names
  *	reach N LEGS COMPARE	and these need a comparison

@@ -20,12 +20,13 @@ struct trace_msg {
 	uint32_t sender;
 	uint32_t pending;		/* mask of nodes that will get it */
 	bool is_seen;			/* somebody has got it */
+	bool is_routine;		/* see trace_routine.c */
 	uint32_t len_bytes;
 	uint8_t *buf;
 };
 
 struct trace_dio {
-	bool is_write;
+	bool is_write, is_routine;
 	uint32_t leg;
 	uint64_t off, id;
 	uint8_t *buf;
@@ -70,9 +71,10 @@ struct trace {
 	uint32_t owner;			/* of the oos lock; 0 = nobody */
 	uint64_t now_ms;
 	uint64_t region_count;
-	bool is_nosync, is_core, is_mirrored, has_log_apart, has_single_log, shows_pushes;
+	const struct leg_set *legs;	/* of tables from now on */
+	uint64_t legs_hash;
+	bool is_nosync, shows_pushes, shows_routine;
 	uint32_t writes_until_cut;	/* plus one; 0 = no power cut is planned */
-	uint32_t gen;			/* 0 = tables do not say */
 	uint32_t short_regions;		/* of a claim; 0 = as cmirrord has it */
 	struct disk_geom geom;
 	uint8_t dev[TRACE_DEV_BYTES], second_dev[TRACE_DEV_BYTES], snapshot[TRACE_DEV_BYTES];
@@ -97,7 +99,9 @@ void trace_request(struct trace_node *n, struct kabi_req *req);
 /* Each returns false when there was nothing to do. */
 bool trace_deliver(struct trace *t, uint32_t nodeid);
 bool trace_garble(struct trace *t, uint64_t offset);
+struct trace_msg *trace_msg_next(struct trace *t, uint32_t nodes);
 bool trace_disk(struct trace_node *n, int result);
+void trace_disk_at(struct trace_node *n, uint32_t index, int result);
 bool trace_hang(struct trace_node *n);
 bool trace_land(struct trace_node *n);
 bool trace_spoil(struct trace *t, const char *place, bool is_later);
@@ -130,8 +134,20 @@ void trace_show(struct trace_node *n);
 
 /* ---- trace_legs.c ---- */
 
+bool trace_legs_select(struct trace *t, const char *name);
 void trace_legs_table(const struct trace_node *n, struct kabi_ctr *ctr);
 bool trace_legs_complete(struct trace_node *n);
 bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint32_t second);
+
+/* ---- trace_routine.c ---- */
+
+bool trace_msg_is_routine(const struct trace *t, const struct wire_msg *msg);
+bool trace_dio_is_routine(const struct trace *t, uint64_t off);
+void trace_routine_complete(struct trace *t);
+
+/* ---- trace_image.c: logs that other programs have left ---- */
+
+void trace_image_plain(struct trace *t, uint64_t dirty_region);
+void trace_image_format_1(struct trace *t, uint64_t dirty_1, uint64_t dirty_2);
 
 #endif

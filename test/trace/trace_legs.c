@@ -1,20 +1,29 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* trace_legs.c - the commands for a mirror of two legs, each with a log copy; see trace.h. */
+/* trace_legs.c - the commands that concern leg states; see trace.h. */
 #include <errno.h>
 #include <string.h>
 
 #include "test/trace/trace_int.h"
 
-static const struct leg_set *legs_of(const struct trace *t)
+bool trace_legs_select(struct trace *t, const char *name)
 {
-	static const struct leg_set
-		paired = { .count = 2, .images = 3, .logs = 3, .id = { 10, 11 } },
-		apart = { .count = 3, .images = 5, .logs = 3, .id = { 10, 11, 12 } },
-		single = { .count = 3, .images = 3, .logs = 4, .id = { 10, 11, 12 } };
+	static const struct {
+		const char *name;
+		struct leg_set set;
+	} shapes[] = {
+		{ "singlelog", { .count = 3, .images = 3, .logs = 4, .id = { 10, 11, 12 } } },
+		{ "mirrored", { .count = 2, .images = 3, .logs = 3, .id = { 10, 11 } } },
+		{ "logapart", { .count = 3, .images = 5, .logs = 3, .id = { 10, 11, 12 } } },
+		{ "core", { .count = 2, .images = 3, .id = { 10, 11 } } },
+	};
 
-	if (t->has_single_log)
-		return &single;
-	return t->has_log_apart ? &apart : &paired;
+	for (uint32_t i = 0; i < CM_ARRAY_COUNT(shapes); i++) {
+		if (strcmp(name, shapes[i].name) != 0)
+			continue;
+		t->legs = &shapes[i].set;
+		return true;
+	}
+	return false;
 }
 
 static void step(struct trace_node *n, struct cmn_event ev)
@@ -29,8 +38,10 @@ void trace_legs_table(const struct trace_node *n, struct kabi_ctr *ctr)
 
 	if (n->log)
 		cml_legs_status(n->log, &status);
+	ctr->has_gen = true;
 	ctr->gen = LEG_TABLE_GEN;
-	ctr->legs = (struct kabi_legs){ .set = *legs_of(n->t), .layout = status.layout };
+	ctr->legs_hash = n->t->legs_hash;
+	ctr->legs = (struct kabi_legs){ .set = *n->t->legs, .layout = status.layout };
 }
 
 static const struct leg_domains placement = { .of = { 50, 70, 70 }, .pv = { 5, 7, 11 } };
@@ -73,7 +84,7 @@ static void pin(struct trace_node *n, uint32_t witnesses, uint32_t force)
 				   .witnesses.is_complete = witnesses };
 
 	for (uint32_t i = 1; witnesses && i <= TRACE_NODES; i++)
-		leg_witnesses_add(&request.witnesses, legs_of(n->t), &n->t->node[i].witness);
+		leg_witnesses_add(&request.witnesses, n->t->legs, &n->t->node[i].witness);
 	step(n, (struct cmn_event){ .type = CMN_EV_PIN, .pin = &request });
 }
 

@@ -112,7 +112,9 @@ static void fx_send(struct trace_node *n, const struct cmn_effect *fx)
 	if (msg.type == WIRE_JOIN && n->poses)
 		msg.u.join.client = WIRE_CLIENT_KMOD;
 	CM_ASSERT(wire_encode(&msg, m->buf) == fx->len_bytes);
-	out_send(n, &msg);
+	m->is_routine = trace_msg_is_routine(t, &msg);
+	if (!m->is_routine)
+		out_send(n, &msg);
 }
 
 static bool is_same(const struct kabi_req *a, const struct kabi_req *b)
@@ -158,6 +160,9 @@ static void fx_disk(struct trace_node *n, const struct cmn_effect *fx)
 	d->off = fx->off;
 	d->id = fx->id;
 	d->buf = fx->buf;
+	d->is_routine = trace_dio_is_routine(n->t, fx->off);
+	if (d->is_routine)
+		return;
 	out_place(n->t, fx->off, place, sizeof(place));
 	trace_out(n->t, "%u %s %s\n", n->nodeid, d->is_write ? "write" : "read", place);
 }
@@ -301,6 +306,7 @@ struct trace *trace_new(uint64_t region_count)
 	CM_ASSERT(t);
 	t->region_count = region_count;
 	t->now_ms = 1000;
+	CM_ASSERT(trace_legs_select(t, "singlelog"));
 	CM_ASSERT(!disk_geom_init(&t->geom, TRACE_DEV_BYTES, region_count, 16, DISK_SLOTS_MAX,
 				  &err));
 	for (i = 1; i <= TRACE_NODES; i++) {
@@ -396,7 +402,7 @@ static void log_open(struct trace_node *n, const struct kabi_ctr *ctr)
 		memset(n->persist, 0, len_bytes);
 	}
 	cfg.witness = n->witness;
-	cfg.is_core = n->t->is_core;
+	cfg.is_core = !n->t->legs->logs;
 	cfg.persist = n->persist;
 	cfg.persist_is_old = n->persist_is_old;
 	CM_ASSERT(!cml_create(&cfg, &n->log, &err));
@@ -414,15 +420,13 @@ void trace_forget(struct trace_node *n)
 void trace_table(struct trace_node *n, struct kabi_ctr *ctr)
 {
 	struct cm_errmsg err;
-	char line[96], gen[24] = "";
+	char line[96];
 
-	if (n->t->gen)
-		snprintf(gen, sizeof(gen), " gen=%u", n->t->gen);
-	snprintf(line, sizeof(line), "%llu clustered-%s 16%s%s",
+	snprintf(line, sizeof(line), "%llu clustered-%s 16%s",
 		 (unsigned long long)n->t->region_count * 16,
-		 n->t->is_core ? "core" : "disk 253:2", n->t->is_nosync ? " nosync" : "", gen);
+		 n->t->legs->logs ? "disk 253:2" : "core", n->t->is_nosync ? " nosync" : "");
 	CM_ASSERT(!kabi_ctr_parse(line, ctr, &err));
-	if (n->t->is_mirrored)
+	if (n->t->legs->logs)
 		trace_legs_table(n, ctr);
 	if (!n->log)
 		log_open(n, ctr);
@@ -477,12 +481,12 @@ static void deliver_to(struct trace *t, struct trace_msg *m, uint32_t nodeid)
 		trace_step(&t->node[nodeid], &ev);
 }
 
-static struct trace_msg *msg_next(struct trace *t, uint32_t who)
+struct trace_msg *trace_msg_next(struct trace *t, uint32_t nodes)
 {
 	uint32_t i;
 
 	for (i = 0; i < t->msg_count; i++)
-		if (t->msg[i].pending & who)
+		if (t->msg[i].pending & nodes)
 			return &t->msg[i];
 	return NULL;
 }
@@ -490,7 +494,7 @@ static struct trace_msg *msg_next(struct trace *t, uint32_t who)
 bool trace_deliver(struct trace *t, uint32_t nodeid)
 {
 	uint32_t k, who = nodeid ? 1u << nodeid : ~0u;
-	struct trace_msg *m = msg_next(t, who);
+	struct trace_msg *m = trace_msg_next(t, who);
 
 	for (k = 1; m && k <= TRACE_NODES; k++)
 		if ((m->pending & who) >> k & 1)
@@ -500,7 +504,7 @@ bool trace_deliver(struct trace *t, uint32_t nodeid)
 
 bool trace_garble(struct trace *t, uint64_t offset)
 {
-	struct trace_msg *m = msg_next(t, ~0u);
+	struct trace_msg *m = trace_msg_next(t, ~0u);
 	struct wire_msg msg;
 
 	if (!m || wire_decode(m->buf, m->len_bytes, &msg) || offset >= msg.blob_bytes)
@@ -567,31 +571,36 @@ static void dio_end(struct trace_node *n, const struct trace_dio *d, int result)
 	trace_step(n, &ev);
 }
 
-static bool dio_take(struct trace_node *n, struct trace_dio *d)
+static struct trace_dio dio_take(struct trace_node *n, uint32_t index)
 {
-	if (!n->is_started || !n->dio_count)
-		return false;
-	*d = n->dio[0];
-	memmove(n->dio, n->dio + 1, --n->dio_count * sizeof(n->dio[0]));
-	return true;
+	struct trace_dio d = n->dio[index];
+
+	memmove(n->dio + index, n->dio + index + 1, (--n->dio_count - index) * sizeof(d));
+	return d;
+}
+
+void trace_disk_at(struct trace_node *n, uint32_t index, int result)
+{
+	struct trace_dio d = dio_take(n, index);
+
+	dio_end(n, &d, result);
 }
 
 bool trace_disk(struct trace_node *n, int result)
 {
-	struct trace_dio d;
-
-	if (!dio_take(n, &d))
+	if (!n->is_started || !n->dio_count)
 		return false;
-	dio_end(n, &d, result);
+	trace_disk_at(n, 0, result);
 	return true;
 }
 
 bool trace_hang(struct trace_node *n)
 {
-	if (n->has_hung)
+	if (!n->is_started || !n->dio_count || n->has_hung)
 		return false;
-	n->has_hung = dio_take(n, &n->hung);
-	return n->has_hung;
+	n->hung = dio_take(n, 0);
+	n->has_hung = true;
+	return true;
 }
 
 bool trace_land(struct trace_node *n)
@@ -704,6 +713,7 @@ void trace_flow(struct trace *t)
 
 	while (again) {
 		CM_ASSERT(rounds++ < 10000);
+		trace_routine_complete(t);
 		again = trace_deliver(t, 0);
 		for (i = 1; i <= TRACE_NODES && !again; i++)
 			again = trace_disk(&t->node[i], 0) || trace_own(&t->node[i]) ||
