@@ -98,6 +98,10 @@ void fleet_emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_FLUSH_LEGS:
 		job_add(node, fx);
 		return;
+	case CMN_FX_WITNESS:
+		node->table[mirror_of(fx->log)].witness = *fx->record;
+		job_add(node, fx);
+		return;
 	case CMN_FX_PROVE_DEAD:
 		if (node->fleet->node[fx->nodeid].is_up)
 			node->wants_proof[fx->nodeid] = true;
@@ -114,7 +118,6 @@ void fleet_emit(void *host, const struct cmn_effect *fx)
 	case CMN_FX_NOTICE:
 	case CMN_FX_WAKE_KERNEL:	/* these kernels never sleep */
 		return;
-	case CMN_FX_WITNESS:
 	case CMN_FX_FETCH_MARKS:
 	case CMN_FX_PROXY_NOTES:
 	case CMN_FX_FOREIGN_WITNESS:
@@ -187,6 +190,8 @@ static void job_end(struct fleet *fleet, const struct fleet_job *job)
 	} else if (fx->type == CMN_FX_PROVE_DEAD) {
 		CM_ASSERT(!fleet->node[fx->nodeid].cmn);
 		ev.type = CMN_EV_DEAD;
+	} else if (fx->type == CMN_FX_WITNESS) {
+		ev.type = CMN_EV_WITNESS_DONE;
 	} else if (fx->type == CMN_FX_FLUSH_LEGS) {
 		fleet->counts.leg_flushes++;
 		ev.type = CMN_EV_LEGS_FLUSHED;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * fleet.h - many cores in one process, to count what they do: nodes, each with the stock kernel
- * client, a network that delivers all in one order, a log device for each mirror, locks.
+ * client, a network that delivers all in one order, a single disk log for each mirror, locks.
  *
  * Nothing fails here but by fleet_kill(), nothing takes time, and no data are written: what is
  * right is the business of test/sim, which has room for few nodes and small mirrors only. The same

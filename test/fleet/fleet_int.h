@@ -9,6 +9,7 @@
 struct fleet_table {
 	struct cml *log;	/* NULL: not active */
 	void *persist;
+	struct leg_record witness;
 	bool wants_lock;
 };
 

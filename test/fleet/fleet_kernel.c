@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define LUID		1u
+#define LEG_ARGS	"gen=2 images=2 ids=a,b,c logs=-,-,253:2"
 #define PATIENCE_MS	60000u	/* for an answer, and for the next region to copy */
 
 /* Returns the first number of the answer; the second is in node->reply. */
@@ -64,9 +65,9 @@ static void table_load(struct fleet_node *node, uint32_t mirror)
 	struct cml_config config = { .dev_bytes = node->fleet->dev_bytes };
 	size_t pages = (cml_persist_bytes(shape->region_count) - 1) / DISK_PAGE_BYTES + 1;
 	struct cm_errmsg err;
-	char line[96];
+	char line[128];
 
-	(void)snprintf(line, sizeof(line), "%" PRIu64 " clustered-disk 253:2 %u%s",
+	(void)snprintf(line, sizeof(line), "%" PRIu64 " clustered-disk 253:2 %u%s " LEG_ARGS,
 		       shape->region_count * shape->region_size_sect, shape->region_size_sect,
 		       shape->is_in_sync ? " nosync" : "");
 	(void)snprintf(config.uuid, sizeof(config.uuid), FLEET_UUID_PREFIX "%u", mirror);
@@ -77,6 +78,7 @@ static void table_load(struct fleet_node *node, uint32_t mirror)
 		memset(table->persist, 0, pages * DISK_PAGE_BYTES);
 	}
 	config.persist = table->persist;
+	config.witness = table->witness;
 	CM_ASSERT(!kabi_ctr_parse(line, &config.ctr, &err));
 	CM_ASSERT(!cml_create(&config, &table->log, &err) && !cmn_attach(node->cmn, table->log));
 	CM_ASSERT(!cml_instance_add(table->log, LUID, &config.ctr, &err));

@@ -9,6 +9,7 @@
 
 #define NODES		3u
 #define STICKY_MS	5000u
+#define RECORD_PAGES	2u	/* of the TICK before a batch of clears */
 
 static bool has_no_pool;
 
@@ -113,7 +114,8 @@ static void test_neighbours(void)
 	}
 	IS_U64(fleet_status(fleet, 1, 0).mark_count, 2,
 	       "a hot region keeps only its neighbour's mark");
-	IS_U64(fleet_take_counts(fleet).page_writes, 3 + 1, "and its own is never written again");
+	IS_U64(fleet_take_counts(fleet).page_writes, 3 + RECORD_PAGES + 1,
+	       "and its own is never written again");
 }
 
 static void test_resync_messages(void)

@@ -46,9 +46,9 @@ static void table_put(const struct node *node, bool is_loaded)
 	char line[512] = "";
 
 	if (is_loaded)
-		snprintf(line, sizeof(line), "test ../mirror userspace 4 %s clustered-disk %s %u "
-			 "2 ../leg0 0 ../leg1 0\n", node->mirror->uuid, node->mirror->log_path,
-			 FK_REGION_SECT);
+		snprintf(line, sizeof(line), "test ../mirror userspace 8 %s clustered-disk %s %u "
+			 NODE_LEG_ARGS " 2 ../leg0 0 ../leg1 0\n", node->mirror->uuid,
+			 node->mirror->log_path, FK_REGION_SECT);
 	file_put(node, "tables", line);
 }
 
@@ -292,12 +292,15 @@ static void *clvmd_main(void *arg)
 
 void node_start(struct node *node, struct fk_mirror *mirror, uint32_t nodeid, const char *program)
 {
+	char log_dev[128];
+
 	memset(node, 0, sizeof(*node));
 	node->nodeid = nodeid;
 	node->mirror = mirror;
 	node->program = program;
 	snprintf(node->dir, sizeof(node->dir), "%s/%u", mirror->dir, nodeid);
-	if (mkdir(node->dir, 0700))
+	snprintf(log_dev, sizeof(log_dev), "%s/" NODE_LOG_DEV, node->dir);
+	if (mkdir(node->dir, 0700) || symlink(mirror->log_path, log_dev))
 		CM_UNREACHABLE();
 	file_put(node, "cmirror.conf", "client = \"connector\"\n");
 	pthread_mutex_init(&node->daemon_lock, NULL);

@@ -14,6 +14,10 @@
 
 #include "test/hub/fk.h"
 
+/* The mirror has a single log. With the provider `hub`, its number is a file of the node. */
+#define NODE_LOG_DEV	"1:0"
+#define NODE_LEG_ARGS	"gen=2 images=2 ids=a,b,c logs=-,-," NODE_LOG_DEV
+
 /* What `cmirrorctl status` of the node says. */
 struct node_status {
 	bool is_usable, is_stopped;	/* stopped: it has fenced itself */

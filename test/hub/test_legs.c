@@ -18,7 +18,7 @@
 
 #define WAIT_MS		30000u
 #define STEP_MS		50u
-#define FORMAT_2	"gen=2 images=2 ids=0000000a,0000000b logs=1:0,1:1"
+#define MIRRORED	"gen=2 images=2 ids=0000000a,0000000b logs=" NODE_LOG_DEV ",1:1"
 #define LEG_A		1u
 #define LEG_B		2u
 
@@ -39,10 +39,8 @@ static bool copies_make(void)
 	is_made = fd >= 0 && !ftruncate(fd, 8 << 20) && !close(fd);
 	for (uint32_t n = 0; n < NODES; n++) {
 		(void)snprintf(sock[n], sizeof(sock[n]), "%.80s/cmirrord.sock", node[n].dir);
-		for (int nr = 0; nr < 2; nr++) {
-			(void)snprintf(path, sizeof(path), "%.80s/1:%d", node[n].dir, nr);
-			is_made &= !symlink(nr ? "../logdev-b" : "../logdev", path);
-		}
+		(void)snprintf(path, sizeof(path), "%.80s/1:1", node[n].dir);
+		is_made &= !symlink("../logdev-b", path);
 	}
 	return is_made;
 }
@@ -54,7 +52,8 @@ static int kernel_ask(uint32_t n, uint64_t luid, uint32_t type, const char *word
 	fk_fill(node[n].fk, &req, type);
 	req.luid = luid;
 	if (type == KABI_CTR)
-		(void)snprintf(req.args, sizeof(req.args), "%s nosync %s", mirror.args, words);
+		(void)snprintf(req.args, sizeof(req.args), "%u clustered-disk %s %u nosync %s",
+			       FK_REGIONS * FK_REGION_SECT, mirror.log_path, FK_REGION_SECT, words);
 	return fk_ask_once(node[n].fk, &req, NULL);
 }
 
@@ -110,11 +109,10 @@ static void bad_requests(void)
 	char request[256];
 
 	IS_INT(pin(0, &plain), -ENOENT, "a pin needs a table");
-	OK(table_load(0, "") && pin(0, &plain) == -EOPNOTSUPP, "of format 2");
-	OK(!legs_ctl_status(sock[0], mirror.uuid, &report, &err) && !report.status.set.count,
-	   "format 1 has a status without legs");
-	IS_INT(kernel_ask(0, 2, KABI_CTR, FORMAT_2), -EBUSY, "the formats do not mix");
-	OK(table_remove(0) && table_load(0, FORMAT_2), "a table of format 2");
+	OK(table_load(0, NODE_LEG_ARGS) && !legs_ctl_status(sock[0], mirror.uuid, &report, &err) &&
+	   report.status.set.count == 3, "a single log counts as a leg");
+	IS_INT(kernel_ask(0, 2, KABI_CTR, MIRRORED), -EBUSY, "tables with other log copies do not mix");
+	OK(table_remove(0) && table_load(0, MIRRORED), "a table with a mirrored log");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(bad); i++) {
 		(void)snprintf(request, sizeof(request), "%s uuid=%s", bad[i], mirror.uuid);
 		IS_INT(ctl_client_call(sock[0], request, 20, NULL, NULL, &err), -EINVAL,
@@ -126,7 +124,7 @@ static void bad_requests(void)
 
 static void pins(void)
 {
-	OK(table_load(1, FORMAT_2) && !kernel_ask(2, 1, KABI_CTR, FORMAT_2), "two more tables");
+	OK(table_load(1, MIRRORED) && !kernel_ask(2, 1, KABI_CTR, MIRRORED), "two more tables");
 	for (uint32_t n = NODES; n-- > 0;)
 		IS_INT(pin(n, &plain), CML_PIN_READY, "node %u is pinned", n + 1);
 	OK(becomes_current(LEG_A | LEG_B) && report.status.set.id[1] == 0xb,
@@ -189,14 +187,14 @@ static void stale_leg_is_refused(void)
 	const struct leg_record record = witness_of(0);
 
 	OK(table_remove(0) && table_remove(1) && world_settle("all leave") &&
-	   table_load(2, FORMAT_2), "the node that missed this loads a table");
+	   table_load(2, MIRRORED), "the node that missed this loads a table");
 	OK(pin(2, &only_a) == CML_PIN_REFUSED && report.status.refusal == LEG_REFUSAL_NO_WITNESS,
 	   "A alone needs witnesses");
 	leg_witnesses_add(&only_a.witnesses, &set, &record);
 	only_a.witnesses.is_complete = true;
 	OK(pin(2, &only_a) == CML_PIN_REFUSED && report.status.refusal == LEG_REFUSAL_STALE &&
 	   *report.pin_reason, "which know it as stale");
-	OK(table_remove(2) && table_load(0, FORMAT_2) && pin(0, &plain) == CML_PIN_READY &&
+	OK(table_remove(2) && table_load(0, MIRRORED) && pin(0, &plain) == CML_PIN_READY &&
 	   report.status.states.offline == LEG_A, "with both legs it starts, and A is offline");
 	OK(!legs_ctl_online(sock[0], mirror.uuid, LEG_A, WAIT_MS, &err) &&
 	   !legs_ctl_reachable(sock[0], mirror.uuid, LEG_A, 0, 0, &err) &&

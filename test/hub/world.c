@@ -141,7 +141,7 @@ static bool world_make(void)
 		return false;
 	snprintf(mirror.uuid, sizeof(mirror.uuid), "LVM-hub-test");
 	snprintf(mirror.log_path, sizeof(mirror.log_path), "%s/logdev", mirror.dir);
-	snprintf(mirror.args, sizeof(mirror.args), "%u clustered-disk %s %u",
+	snprintf(mirror.args, sizeof(mirror.args), "%u clustered-disk %s %u " NODE_LEG_ARGS,
 		 FK_REGIONS * FK_REGION_SECT, mirror.log_path, FK_REGION_SECT);
 	/* The legs are in memory: the daemons only flush them. The mirror is read to wake us. */
 	return file_make("logdev", LOG_BYTES) && file_make("leg0", 4096) &&
