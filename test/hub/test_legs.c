@@ -111,7 +111,7 @@ static void bad_requests(void)
 	IS_INT(pin(0, &plain), -ENOENT, "a pin needs a table");
 	OK(table_load(0, NODE_LEG_ARGS) && !legs_ctl_status(sock[0], mirror.uuid, &report, &err) &&
 	   report.status.set.count == 3, "a single log counts as a leg");
-	IS_INT(kernel_ask(0, 2, KABI_CTR, MIRRORED), -EBUSY, "tables with other log copies do not mix");
+	IS_INT(kernel_ask(0, 2, KABI_CTR, MIRRORED), -EBUSY, "other log copies do not mix");
 	OK(table_remove(0) && table_load(0, MIRRORED), "a table with a mirrored log");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(bad); i++) {
 		(void)snprintf(request, sizeof(request), "%s uuid=%s", bad[i], mirror.uuid);
