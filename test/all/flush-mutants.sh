@@ -16,7 +16,8 @@ check_run() {
 		all_run make -s -C "$CM_TOP_BUILDDIR/test" "unit/$2" &&
 			all_run "$CM_TOP_BUILDDIR/test/unit/$2"
 	else
-		CM_CLIENT=${1#stock} CM_SECTIONS=${2%/*} all_run "$tree/test/shell/run" -v 995
+		[ "$1" = module ] || local -x CM_RIG_OPTIONS='--module none'
+		CM_SECTIONS=${2%/*} all_run "$tree/test/shell/run" -v 995
 	fi
 }
 

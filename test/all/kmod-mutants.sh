@@ -28,10 +28,10 @@ caught() {
 	local test=$2 run
 	mutant_build "$3" "$4" || return
 	# Some mutants only delay something, so the latency bounds must apply.
-	export CM_CLIENT='' CM_RIG_OPTIONS=--alone
+	export CM_RIG_OPTIONS=--alone
 	case $test in
 	test_*) CM_PROGRAMS=$test "$all_shell_run" -i "$work/layer" 402 > "$work/out" 2>&1 & ;;
-	*) CM_CLIENT=module "$all_shell_run" -i "$work/layer" "$test-*" > "$work/out" 2>&1 & ;;
+	*) "$all_shell_run" -i "$work/layer" "$test-*" > "$work/out" 2>&1 & ;;
 	esac
 	run=$!
 	trap 'kill -TERM $run && wait $run; exit 143' TERM

@@ -4,5 +4,5 @@
 # otherwise idle machine.
 # shellcheck source=test/all/lib.sh
 . "$(dirname "$(realpath "$0")")/lib.sh"
-CM_CLIENT=sample CM_RIG_OPTIONS=--alone all_shell alone @latency
+CM_RIG_OPTIONS=--alone all_shell alone @latency
 all_finish

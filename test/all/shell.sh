@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# All shell tests, also those too long for the ladder, with the stock client and daemons that end at
-# the first undefined behaviour; those that measure with ordinary ones. (Address and thread
-# sanitizers do not start in a node: sanitizers.sh.) The tables of changes are in changes.sh.
+# All shell tests, also those too long for the ladder, with daemons that end at the first undefined
+# behaviour; those that measure with ordinary ones. (Address and thread sanitizers do not start in a
+# node: sanitizers.sh.) The tables of changes are in changes.sh.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 work=$(mktemp -d "${TMPDIR:-/tmp}/ubsan.XXXXXX")

@@ -7,14 +7,11 @@ set -u
 top=$CM_TOP_SRCDIR
 . "$top/test/long/rotation.sh"
 cd "$CM_TOP_SRCDIR/test/shell" || exit 1
-unset T S CM_CLIENT CM_SEED CM_FROM
+unset T S CM_SEED CM_FROM
 
 plan=$(../long/long.sh -n)
-is 'the list names existing tests and clients' "$?$(grep Bail <<< "$plan")" 0
-is 'none is in the short suite' "$(cut -d' ' -f1 <<< "$plan" | grep -vxFf <(long_tests))" ''
-is 'a test that needs a certain client is given no other' \
-	"$(awk '$2 != "default" { print $1 }' <<< "$plan" |
-		grep -vxFf <(CM_CLIENT=mixed ./run -n -l | xargs basename -s .sh))" ''
+is 'the list names existing tests' "$?$(grep Bail <<< "$plan")" 0
+is 'none is in the short suite' "$(grep -vxFf <(long_tests) <<< "$plan")" ''
 is 'a misspelled name among others is refused' "$(./run -n 990 990-wlak)" \
 	'Bail out! no shell test is called 990-wlak'
 

@@ -5,7 +5,7 @@ set -u
 : "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}"
 . "$CM_TOP_SRCDIR/test/lib/tap.sh"
 cd "$CM_TOP_SRCDIR/test/shell" || exit 1
-unset T S CM_CLIENT CM_SEED CM_KERNEL CM_RIG_OPTIONS CM_ENGINE
+unset T S CM_SEED CM_KERNEL CM_RIG_OPTIONS CM_ENGINE
 
 names() { grep -oP '/\K[0-9][^/ ]*(?=\.sh)' | sort; }
 all=$(printf '/%s\n' [0-9]*.sh | names)
@@ -16,14 +16,15 @@ is 'a subject selects its scripts' "$(./run -n @pvmove | names)" \
 	"$(grep -l '^# subjects:.* pvmove' ./*.sh | names)"
 is 'the shards have each script once' \
 	"$(for k in 1 2 3; do ./run -n -a --shard $k/3; done | names)" "$all"
-plan=$(CM_CLIENT=sample ./run -a --plan)
+plan=$(./run -a --plan)
 is 'so have the boots' "$(names <<< "$plan")" "$all"
-is 'a sample has every client' "$(cut -f1 <<< "$plan" | sort -u | xargs)" 'mixed module stock'
-is 'and gives none to a script that needs its own' "$(grep -v ^stock <<< "$plan" | cut -f3 |
-	xargs grep -lE '^# (stock client$|rig: .*--module)')" ''
+without=$(grep -v -e '--module all' <<< "$plan" | names)
+is 'a node lacks the module only if the script says so' "$without" \
+	"$(grep -lE '^# rig: .*--module [^a]' ./*.sh | names)"
+ok 'that frozen path gets no more scripts' test "$(grep -vc -e -release <<< "$without")" -le 30
 is 'scripts that measure run alone' "$(grep -e --alone <<< "$plan" | names)" \
 	"$(grep -lx '# alone' ./*.sh | names)"
-short=$(./run --plan | grep -e --module | cut -f3 | xargs grep -h '^# subjects:')
+short=$(./run --plan | grep -v -e '--module none' | cut -f2 | xargs grep -h '^# subjects:')
 for subject in activation arrays changes cluster health policy pvmove scrub snapshots; do
 	like "the short suite has $subject with the module" "$short" " $subject\b"
 done
@@ -31,13 +32,13 @@ while read -r old new; do
 	is "the former $old still runs" "$(./run -n "${old%%-*}" "$old" | names)" "$new"
 done < <(grep -v '^#' merged)
 is 'a path names a script' "$(./run -n "$PWD"/202-*)" "$(./run -n '2?2' | sed -n 1p)"
+ok 'the scripts of cmirror-test exist' ./run -n $(sed '/^#/d' ../../debian/cmirror-tests.scripts)
 like 'an unknown subject is refused' "$(./run -n @snapshot)" '^Bail out! no subject .* snapshots '
 for shard in 0/2 3/2 2; do
 	like "so is the shard $shard" "$(./run -n --shard $shard)" '^Bail out! --shard'
 done
 like 'and a count of kills' "$(CM_KILLS=all ./run --plan)" '^Bail out! CM_KILLS'
 like 'and an unknown name to leave out' "$(S=@snapshot ./run -n)" '^Bail out! no subject'
-like 'and an unknown client' "$(CM_CLIENT=modul ./run --plan)" '^Bail out! CM_CLIENT'
 
 # A rig that runs one script per boot, and fails the second.
 dir=$(mktemp -d) || exit 1
@@ -45,7 +46,7 @@ trap 'rm -rf "$dir"' EXIT
 cd "$CM_TOP_SRCDIR" || exit 1
 cp -r --parents test/{times,rig/limits.sh} test/shell/{run,lib,merged,profiles,subjects} \
 	scripts/save-times "$dir"
-cd "$dir" && mkdir layer && touch test/shell/20{1,2,3}-a.sh || exit 1
+cd "$dir" && mkdir layer && touch configure test/shell/20{1,2,3}-a.sh || exit 1
 install /dev/stdin test/rig/rig << 'END'
 #!/bin/bash
 while [ "$1" != --each ]; do shift; done

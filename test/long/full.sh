@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # The suite of scripts/check --full: every shell test once, or those of the shard CM_SHARD. CM_SEED
-# selects each script's client, and the cells of the kill tables. Prints TAP.
+# selects the cells of the kill tables. Prints TAP.
 set -u
 top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 # A resumed run must not count a script that ran only in part.
@@ -10,12 +10,12 @@ unset T S CM_{ACTIVITIES,CASES,CELLS,FAULTS,FINDINGS,FORMS,MIRRORS,PARTS,PHASES,
 	CM_{LIVE_PHASES,NODE_KILLS,REGION_SIZES,CYCLES,CHECKS_S}
 . "$top/test/all/lib.sh"
 
-export CM_CLIENT=sample CM_KILLS=1 CM_STEPS=30 CM_DEAF_S=120 CM_SEED=${CM_SEED:-1}
+export CM_KILLS=1 CM_STEPS=30 CM_DEAF_S=120 CM_SEED=${CM_SEED:-1}
 export CM_SCALE_MIRRORS=100 CM_SETS=3
 # Long tests wait much: two rigs for each processor would leave a quarter of the time idle.
 export CM_RIGS=${CM_RIGS:-$(($(nproc) < 3 ? 3 * $(nproc) : 8))}
 echo "# to repeat one script:" \
-	"CM_KERNEL=${CM_KERNEL-} CM_CLIENT=sample CM_KILLS=$CM_KILLS CM_SEED=$CM_SEED" \
+	"CM_KERNEL=${CM_KERNEL-} CM_KILLS=$CM_KILLS CM_SEED=$CM_SEED" \
 	"CM_STEPS=$CM_STEPS CM_DEAF_S=$CM_DEAF_S CM_SCALE_MIRRORS=$CM_SCALE_MIRRORS" \
 	"CM_SETS=$CM_SETS test/shell/run -v NAME"
 all_shell "seed $CM_SEED" -a --shard "${CM_SHARD:-1/1}"

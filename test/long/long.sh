@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # The suite of scripts/check --long: simulator seeds and worlds, the shell tests in test/long/list,
 # and the next share of the other long tests (rotation.sh). Prints TAP. With -n, only prints the
-# shell tests in the list's format.
+# names of the shell tests.
 #
 # CM_SEED selects the simulator's seeds and the cells of the kill tables; by default it is new.
 # CM_FROM names the first test of the share. Such a run does not advance the rotation.
@@ -15,7 +15,7 @@ build=${CM_TOP_BUILDDIR:-$top/build/check}
 next_file=$build/long-next
 export CM_KILLS=${CM_KILLS:-3} CM_DEAF_S=${CM_DEAF_S:-120} CM_SEED=${CM_SEED:-$((SRANDOM >> 2))}
 export CM_SCALE_MIRRORS=${CM_SCALE_MIRRORS:-100}
-unset CM_ALL_STATE CM_CLIENT T S
+unset CM_ALL_STATE T S
 
 bail_out() {
 	echo "Bail out! $*"
@@ -30,21 +30,6 @@ first_index() {
 	else
 		index_of_day $((EPOCHSECONDS / 86400))
 	fi
-}
-
-# Tests of faults (2xx, 6xx and 8xx) get both kernel clients, unless they need a certain one.
-plan() {
-	local name
-	sed 's/#.*//' "$top/test/long/list"
-	for name in "${share[@]}"; do
-		if [[ $name == [268]* ]] &&
-			! grep -qE '^# (stock client$|rig: .*--module)' "$top/test/shell/$name.sh"
-		then
-			echo "$name mixed"
-		else
-			echo "$name default"
-		fi
-	done
 }
 
 # Two values of CM_SEED never have a simulator seed in common.
@@ -66,26 +51,19 @@ first=$(first_index)
 share_take "$first"
 next=${ring[(first + ${#share[@]}) % ${#ring[@]}]}
 
-declare -A tests_of=()
-while read -r name client; do
-	[ -n "$name" ] || continue
-	# Now, and not after the simulator and the other clients.
-	[[ -e $top/test/shell/$name.sh && $client =~ ^(default|mixed|module)$ ]] ||
-		bail_out "test/long/list: unknown test or client: $name $client"
-	tests_of[$client]+=" $name"
-	[ "${1-}" != -n ] || echo "$name $client"
-done < <(plan)
-[ "${1-}" != -n ] || exit 0
+mapfile -t names < <(listed_tests; printf '%s\n' "${share[@]}")
+for name in "${names[@]}"; do
+	# Now, and not after the simulator.
+	[ -e "$top/test/shell/$name.sh" ] || bail_out "test/long/list: unknown test: $name"
+done
+[ "${1-}" != -n ] || { printf '%s\n' "${names[@]}"; exit 0; }
 
 echo "# to repeat this run: scripts/check --long --seed $CM_SEED --from ${share[0]}"
 echo "# to repeat the sample of one kill table:" \
-	"CM_SEED=$CM_SEED CM_KILLS=$CM_KILLS CM_CLIENT=mixed test/shell/run -v NAME"
+	"CM_SEED=$CM_SEED CM_KILLS=$CM_KILLS test/shell/run -v NAME"
 seeds_run
 for size in small large; do all_one "sim --world $size" "$build/test/sim/sim" --world $size; done
-for client in default mixed module; do
-	read -ra names <<< "${tests_of[$client]-}"
-	[ ${#names[@]} = 0 ] || CM_CLIENT=${client#default} all_shell $client "${names[@]}"
-done
+all_shell long "${names[@]}"
 [ -n "${CM_FROM-}" ] || echo "$next" > "$next_file"
 echo "# the next share starts at $next; a round takes $(share_starts | wc -l) runs"
 all_finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A snapshot of a mirror that both nodes write is one instant, and a merge rolls back to it.
 # subjects: snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 outage_mirror 8M

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A leg and its log move to another array, and the mirror is extended, while both nodes write.
 # subjects: changes pvmove
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

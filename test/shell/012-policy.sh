@@ -3,7 +3,7 @@
 # Under a policy, a guest's plain lvcreate gives a mirror in two domains. It can be used exclusively
 # by one node and then by the other. A scrub finds and repairs a difference, and health follows.
 # subjects: activation health policy scrub
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 

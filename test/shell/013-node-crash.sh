@@ -4,7 +4,7 @@
 # both legs have every acknowledged write.
 # breaks its node
 # subjects: cluster log
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 outage_mirror 16M

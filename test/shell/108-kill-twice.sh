@@ -5,6 +5,7 @@
 # the channel the write would go to one leg, and the region would be called in sync.
 # long
 # subjects: log
+# rig: --module none
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 8M

@@ -5,6 +5,7 @@
 # no I/O error, nothing lost, nothing copied, legs equal.
 # long
 # subjects: log
+# rig: --module none
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 32M

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# stock client
 # Tables that went, or were replaced, while neither cmirrord nor its holder heard of it: the next
 # cmirrord takes them for nothing that still runs.
 # long
 # subjects: log
+# rig: --module none
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 8M

@@ -3,8 +3,8 @@
 # long
 # cmirrord dies with a request in hand. The next one has the kernel repeat it at once: by itself
 # that does so after 15 s, for each such death.
-# stock client
 # subjects: log
+# rig: --module none
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 8M

@@ -3,8 +3,8 @@
 # long
 # The loader of a table is killed behind its CTR, and the kernel sends no DTR: cmirrord finds that
 # out by itself. (Loads that are only slow: test/hub/test_phantoms.c.)
-# stock client
 # subjects: log
+# rig: --module none
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 disk log 4M
 disk leg0 16M

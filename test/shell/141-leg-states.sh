@@ -4,6 +4,7 @@
 # in between. Only the missed regions are copied.
 # long
 # subjects: arrays log
+# rig: --module none
 # shellcheck source=test/shell/lib/one-legs.sh
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one-legs.sh"
 conditions=("failed current" "current failed") missed=("3 0" "0 3")

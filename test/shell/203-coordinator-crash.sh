@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # long
 # The coordinator dies under writes of all nodes: fenced, survivors write on, resynced, equal
-# legs, nothing lost.
+# legs, nothing lost. It has no module, and neither has one of the survivors.
 # subjects: cluster log
+# rig: trio --module 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 48M
 wait_sync vg/data

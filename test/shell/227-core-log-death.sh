@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A node dies while it writes to a mirror with a core log: another one knows its marks, and only
 # these regions are copied.
-# stock client
 # long
 # subjects: cluster log
+# rig: trio --module none
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 64M --mirrorlog core -R 64k
 wait_sync vg/data

@@ -4,7 +4,6 @@
 # changes. With the diversion, it extends the mirror and takes a snapshot.
 # long
 # subjects: clients
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"

@@ -3,8 +3,8 @@
 # What the kernel of node 2 asks when it copies its share and three nodes write: can the simulated
 # one ask the same? CM_STREAMS=DIR: the recording is kept there.
 # long
-# stock client
 # subjects: log
+# rig: trio --module none
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/streams.sh"
 streams_recorder

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # While the metadata of a mirror change, its former log runs nowhere: not where cmirrord has missed
 # the suspend, and where it does run the change is taken back.
-# stock client
 # long
 # subjects: changes log
+# rig: trio --module none
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 replays() { cat "$RIG_DIR"/log/console-? | grep -c 'Userspace log server not found' || true; }

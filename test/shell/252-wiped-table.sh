@@ -3,7 +3,7 @@
 # An error table in place of a mirror raises an alarm, and a refresh restores the mirror.
 # long
 # subjects: arrays snapshots
-# rig: pair-arrays --module all --script-time 1200
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 is_reported() { on 2 'cmirrorctl health || :' | has 'has replaced the mirror'; }

@@ -4,7 +4,6 @@
 # together with another node that is the coordinator: recovery follows when it is back.
 # long
 # subjects: cluster latency log module
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 kill_daemon() { on "$1" 'kill -KILL $(cat /run/cmirrord.pid)'; }
 coordinator() { get_status 1 coordinator; }

@@ -5,7 +5,7 @@
 # long
 # alone
 # subjects: latency log module
-# rig: trio --module all --size 3G --script-time 800
+# rig: trio --size 3G --script-time 800
 . "$RIG_SRC/test/shell/lib/aux.sh"
 window_s=3 after=8 seed=$SRANDOM
 

@@ -6,7 +6,7 @@
 # alone
 # packaged kernel
 # subjects: latency module
-# rig: single --module all --disks 3
+# rig: single --disks 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 rounds=11 size=64M sectors=131072
 command -v fio > /dev/null || skip "no fio: apt-get install --no-install-recommends fio"

@@ -4,7 +4,6 @@
 # Which legs the nodes read: balanced, write-mostly, by site, and after a node failure. The second
 # leg is given other data behind the mirror's back, so a read shows where it was served.
 # subjects: arrays module
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 conf=/etc/cmirror/cmirror.conf
 

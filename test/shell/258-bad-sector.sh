@@ -4,7 +4,6 @@
 # An unreadable sector, on either leg, is served by the other leg and rewritten while all nodes
 # write. dm-dust fails reads of a block until that block is written, as a disk does.
 # subjects: module scrub
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 block=3000
 

@@ -3,7 +3,7 @@
 # I/O and a snapshot survive bad sectors on both legs, and the outage of one stripe of the last leg.
 # long
 # subjects: module scrub snapshots
-# rig: pair-arrays --module all --script-time 1200
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 start_of() { on 1 dmsetup table "vg-data_mimage_$1" | awk 'NR == 1 { print $5 }'; }

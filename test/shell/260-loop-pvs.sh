@@ -3,7 +3,7 @@
 # A node finds PVs above loop devices, although its udev has not seen their labels.
 # long
 # subjects: commands
-# rig: pair-arrays --module all --script-time 1200
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 for array in a b; do

@@ -3,7 +3,7 @@
 # A bad sector is not taken for a dead array, and is not forgotten while it stays bad.
 # long
 # subjects: module scrub
-# rig: pair-arrays --module all --script-time 1200
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 start_of() { on 1 dmsetup table "vg-data_$1" | awk 'NR == 1 { print $5 }'; }

@@ -3,7 +3,7 @@
 # A suspend is killed while it waits for a write. A leg that fails later must still catch up.
 # long
 # subjects: changes module
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 write='dd if=/dev/urandom of=/dev/vg/data bs=4k count=1 oflag=direct'

@@ -4,7 +4,7 @@
 # The removal of the last one succeeds although udev delays one node.
 # long
 # subjects: changes snapshots
-# rig: pair --module all
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 # udev_delay MATCH SECONDS

@@ -3,7 +3,7 @@
 # A node loses a PV between two commits of one command. All heals when the path returns.
 # long
 # subjects: arrays changes
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 arrays_vg a b

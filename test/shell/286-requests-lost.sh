@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# stock client
 # cmirrord stands still (SIGSTOP) under load while more requests come than the socket's buffer
 # holds: some are lost, the kernel asks again, and no write is wrong or fails.
 # long
 # subjects: cluster latency log
+# rig: trio --module none
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 

@@ -6,7 +6,7 @@
 # long
 # release
 # subjects: arrays releases
-# rig: bare --module all --nodes 2 --two-node --disks 6 --script-time 1200
+# rig: bare --nodes 2 --two-node --disks 6 --script-time 1200
 . "$RIG_SRC/test/shell/lib/release-degraded.sh"
 
 release_degraded_up

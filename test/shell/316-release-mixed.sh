@@ -5,7 +5,7 @@
 # long
 # release
 # subjects: arrays releases snapshots
-# rig: bare --module all --nodes 2 --two-node --size 200M --script-time 1200
+# rig: bare --nodes 2 --two-node --size 200M --script-time 1200
 . "$RIG_SRC/test/shell/lib/sets.sh"
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"

@@ -6,7 +6,7 @@
 # long
 # release
 # subjects: releases snapshots
-# rig: bare --module all --nodes 2 --two-node --disks 4 --size 100M
+# rig: bare --nodes 2 --two-node --disks 4 --size 100M
 . "$RIG_SRC/test/shell/lib/release-snapshot.sh"
 
 upgrade_programs() { # upgrade_programs NODE

@@ -3,9 +3,8 @@
 # With a core log and no module, the first leg is lost. A table that has not seen the failure
 # writes to an out-of-sync region. That write must wait like any other, and not fail.
 # long
-# stock client
 # subjects: arrays
-# rig: pair
+# rig: pair --module none
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

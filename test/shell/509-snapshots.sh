@@ -3,9 +3,8 @@
 # Without the module, snapshots are refused in shared mode. They are made and merged where one node
 # has the mirror exclusively, and as long as there is one the mirror stays there.
 # long
-# stock client
 # subjects: commands snapshots
-# rig: pair --disks 6 --script-time 1500
+# rig: pair --disks 6 --module none --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"

@@ -3,7 +3,7 @@
 # Changes that are committed as edited metadata archive, back up and discard as stock LVM does.
 # long
 # subjects: commands metadata pvmove
-# rig: pair --disks 5 --module all
+# rig: pair --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 seqno() { get_lv 1 vg/data vg_seqno; }

@@ -3,7 +3,7 @@
 # A single log has the device UUID that the installed LVM expects, which ends in -real from 2.03.36.
 # long
 # subjects: commands log
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 suffix() { on "$1" dmsetup info -c --noheadings -o uuid vg-data_mlog | cut -c 69-; }

@@ -4,7 +4,7 @@
 # record, a merge that is left to plain LVM, and an extension whose log has no room beside the legs.
 # long
 # subjects: arrays changes commands snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 fill() { on 1 dd if=/dev/urandom "of=/dev/vg/$1" bs=1M count=8 oflag=direct status=none; }

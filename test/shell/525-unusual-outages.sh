@@ -4,7 +4,7 @@
 # origin starts, and the loss of all arrays between a commit and the new log.
 # long
 # subjects: arrays changes snapshots
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 has_logged() { grep -q "$1" "$RIG_DIR/log/syslog-1"; }

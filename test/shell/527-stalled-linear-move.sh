@@ -4,7 +4,7 @@
 # one. The LV keeps its extents and the waiting write.
 # long
 # subjects: arrays module pvmove stalls
-# rig: pair-arrays --module all --script-time 600
+# rig: pair-arrays --script-time 600
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
 

@@ -4,7 +4,7 @@
 # idle LUN may then leave a commit waiting under the VG lock.
 # long
 # subjects: arrays module stalls
-# rig: pair-arrays --module all --script-time 600
+# rig: pair-arrays --script-time 600
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
 

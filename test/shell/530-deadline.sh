@@ -4,7 +4,7 @@
 # A short stall, and a stall of both arrays, cost no leg.
 # long
 # subjects: arrays latency module policy snapshots stalls
-# rig: pair-arrays --module all --script-time 600
+# rig: pair-arrays --script-time 600
 . "$RIG_SRC/test/shell/lib/origins.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
 

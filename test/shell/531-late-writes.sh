@@ -4,7 +4,7 @@
 # rebuilds the leg nor reuses its extents, although the array works for it.
 # long
 # subjects: arrays module stalls
-# rig: pair-arrays --module all --script-time 600
+# rig: pair-arrays --script-time 600
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
 

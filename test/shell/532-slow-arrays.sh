@@ -3,7 +3,7 @@
 # Without a deadline: slow writes are reported, and an array that hangs can be taken offline.
 # long
 # subjects: arrays health module stalls
-# rig: pair-arrays --module all --script-time 600
+# rig: pair-arrays --script-time 600
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
 

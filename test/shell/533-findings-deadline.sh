@@ -3,7 +3,7 @@
 # Each finding about the I/O deadline has one severity, and its advice ends it.
 # long
 # subjects: health stalls
-# rig: pair-arrays --module all --script-time 600
+# rig: pair-arrays --script-time 600
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/deadline.sh"
 

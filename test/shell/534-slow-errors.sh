@@ -4,7 +4,7 @@
 # not each repeat them.
 # long
 # subjects: arrays module stalls
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 # reads_of LEG: how many have ended.

@@ -4,7 +4,7 @@
 # (CM_DEAF_S) under load, neither memory nor the number of processes grows.
 # long
 # subjects: arrays module stalls
-# rig: pair-arrays --module all --token 60000 --script-time 1200
+# rig: pair-arrays --token 60000 --script-time 1200
 . "$RIG_SRC/test/shell/lib/origins.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
 

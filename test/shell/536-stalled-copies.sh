@@ -4,7 +4,7 @@
 # A new PV gets guards too.
 # long
 # subjects: arrays module pvmove scrub stalls
-# rig: pair-arrays --module all --script-time 900
+# rig: pair-arrays --script-time 900
 . "$RIG_SRC/test/shell/lib/origins.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
 

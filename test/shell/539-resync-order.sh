@@ -3,7 +3,7 @@
 # A new mirror's first copy rests while a degraded mirror is rebuilt, but not below resync_min_rate.
 # long
 # subjects: arrays module
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 conf=/etc/cmirror/cmirror.conf
 max_copies=/sys/module/dm_log_cmirror/parameters/max_copies

@@ -3,7 +3,7 @@
 # Node 1 changes LVs that node 2 has active exclusively, although the nodes name a PV differently.
 # long
 # subjects: activation changes commands pvmove snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 pv=/dev/mapper

@@ -3,7 +3,7 @@
 # Snapshots are taken, extended and removed, and LVs extended, during a move or a delayed merge.
 # long
 # subjects: changes pvmove snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

@@ -4,7 +4,7 @@
 # away, and policy --apply mirrors an LV that lies on both arrays.
 # long
 # subjects: arrays policy snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 pv=/dev/mapper

@@ -3,7 +3,7 @@
 # lvconvert gives the requested result whoever runs the LV, and a refused one changes nothing.
 # long
 # subjects: changes commands repair scrub snapshots
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 

@@ -4,7 +4,7 @@
 # and other nodes take and remove their snapshots. No command may fail.
 # long
 # subjects: activation pvmove snapshots
-# rig: trio-arrays --module all
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 pv=/dev/mapper

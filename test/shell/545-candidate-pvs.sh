@@ -4,7 +4,7 @@
 # array. A refused extension leaves it mirrored.
 # long
 # subjects: arrays policy pvmove snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 . "$RIG_SRC/test/shell/lib/stores.sh"
 

@@ -4,7 +4,7 @@
 # the snapshot mirrored, and its array replaced while a rollback awaits the guest's restart.
 # long
 # subjects: changes policy pvmove snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 . "$RIG_SRC/test/shell/lib/stores.sh"
 

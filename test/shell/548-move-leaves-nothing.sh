@@ -4,7 +4,7 @@
 # extents, or other commands have allocated there meanwhile.
 # long
 # subjects: pvmove
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 pv=/dev/mapper

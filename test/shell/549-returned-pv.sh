@@ -3,7 +3,7 @@
 # The unmirrored LVs of an array start as soon as it has returned, while its legs are still stale.
 # long
 # subjects: activation arrays metadata
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 pv=/dev/mapper

@@ -3,7 +3,7 @@
 # The old array dies while cmirrorctl replace moves a leg. The same command rebuilds all mirrors.
 # long
 # subjects: arrays pvmove
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 pv=/dev/mapper

@@ -4,7 +4,7 @@
 # ended.
 # long
 # subjects: arrays changes policy pvmove
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

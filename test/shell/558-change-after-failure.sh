@@ -3,7 +3,7 @@
 # Extensions and snapshots succeed in the seconds before an idle mirror notices its failed array.
 # long
 # subjects: arrays changes snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 arrays_vg a b

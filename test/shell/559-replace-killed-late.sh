@@ -4,7 +4,7 @@
 # allocations there. A PV that the administrator has made unallocatable stays so.
 # long
 # subjects: kills pvmove
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 pv=/dev/mapper

@@ -3,7 +3,7 @@
 # A lost leg is replaced.
 # long
 # subjects: changes kills latency repair
-# rig: trio --disks 4 --module all --script-time 3000
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/table.sh"
 table_lost=2
 change_from() { log_is_mirrored; }

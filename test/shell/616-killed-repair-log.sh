@@ -3,7 +3,7 @@
 # The only log is lost, and is repaired.
 # long
 # subjects: changes kills latency repair
-# rig: trio --disks 4 --module all --script-time 3000
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/table.sh"
 table_lost=3
 # A copy of a mirrored log would share its disk with a leg.

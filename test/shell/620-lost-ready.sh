@@ -3,7 +3,7 @@
 # A disk dies when a change has been tried, and some nodes have suspended the mirror.
 # long
 # subjects: arrays changes repair
-# rig: trio --disks 4 --module all --script-time 3000
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/lost.sh"
 
 lost_table ready \

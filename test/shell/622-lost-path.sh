@@ -4,7 +4,7 @@
 # repair removes that leg. It continues on the new leg when the others have synchronized that.
 # long
 # subjects: arrays changes repair
-# rig: trio --disks 4 --module all --script-time 3000
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/lost.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

@@ -5,7 +5,7 @@
 # it may be the only good one. A mirror that has resumed keeps its failed leg, and says so.
 # long
 # subjects: arrays changes repair
-# rig: trio --disks 4 --module all --script-time 3000
+# rig: trio --disks 4 --script-time 3000
 . "$RIG_SRC/test/shell/lib/lost.sh"
 
 status_says() { on_all cmirrorctl status | has -E "$1"; }

@@ -3,7 +3,7 @@
 # Under a mirror policy, each lvcreate gives a mirror, opts out, or is refused and leaves nothing.
 # long
 # subjects: policy snapshots
-# rig: pair-arrays --size 64M --module all
+# rig: pair-arrays --size 64M
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 # mirrored NODES COMMAND...: it creates the mirror m, which is active on these nodes.

@@ -3,7 +3,7 @@
 # The LVM commands of Incus 6.0 with node-local activation, also while a failure domain is away.
 # long
 # subjects: activation policy snapshots
-# rig: pair-arrays --size 64M --module all
+# rig: pair-arrays --size 64M
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 activate() { on "$1" lvchange --activate "$2" --ignoreactivationskip "/dev/vg/$3"; }

@@ -3,7 +3,7 @@
 # policy --apply mirrors LVs in every state of activation, and can be killed and repeated.
 # long
 # subjects: policy snapshots
-# rig: pair-arrays --size 96M --module all
+# rig: pair-arrays --size 96M
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 volumes=(shared idle origin running remote single)

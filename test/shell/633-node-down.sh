@@ -4,7 +4,7 @@
 # reboot of the others.
 # long
 # subjects: arrays cluster policy pvmove snapshots
-# rig: trio-arrays --module all --script-time 1200
+# rig: trio-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/policy.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

@@ -4,7 +4,7 @@
 # mirrors they can start. After they were both down, node 3 may have run, and they start none.
 # long
 # subjects: arrays cluster policy
-# rig: trio-arrays --module all --script-time 900
+# rig: trio-arrays --script-time 900
 . "$RIG_SRC/test/shell/lib/stored.sh"
 
 has_left() { ! on $((3 - $1)) corosync-quorumtool -l | has -w "n$1"; }

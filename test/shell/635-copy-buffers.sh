@@ -4,7 +4,7 @@
 # running mirrors.
 # long
 # subjects: module policy
-# rig: pair-arrays --size 64M --module all
+# rig: pair-arrays --size 64M
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 # copies 0|1 [NODES]: that is the setting of every mirror target there.

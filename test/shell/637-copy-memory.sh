@@ -4,7 +4,7 @@
 # other arrays still writes.
 # long
 # subjects: module scale
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 hung=12 size_sect=8192

@@ -4,7 +4,7 @@
 # may have is never taken for redundant.
 # long
 # subjects: arrays log
-# rig: pair-arrays --disks 3 --size 1G --module 1 --script-time 1500
+# rig: pair-arrays --disks 3 --size 1G --script-time 1500
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 pv=/dev/mapper

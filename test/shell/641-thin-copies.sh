@@ -3,7 +3,7 @@
 # Copies write neither zeros over zeros nor data that a current leg has, and still equalize legs.
 # long
 # subjects: log module pvmove
-# rig: pair-arrays --size 400M --module all --script-time 1200
+# rig: pair-arrays --size 400M --script-time 1200
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 pv=/dev/mapper

@@ -4,7 +4,7 @@
 # zeros, or whose PV is tagged, stay thin.
 # long
 # subjects: module pvmove san
-# rig: single-arrays --san 2 --token 20000 --module all --script-time 900 --disks 0
+# rig: single-arrays --san 2 --token 20000 --script-time 900 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 pv=/dev/mapper

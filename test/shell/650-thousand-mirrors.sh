@@ -4,7 +4,7 @@
 # The next one is refused. CM_SCALE_MIRRORS: only that many, which leaves out the refusal.
 # long
 # subjects: scale
-# rig: single-arrays --module all --size 2G --mem 4G --token 30000 --script-time 3600 --disks 3
+# rig: single-arrays --size 2G --mem 4G --token 30000 --script-time 3600 --disks 3
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 maximum=1024

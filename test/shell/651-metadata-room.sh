@@ -3,7 +3,7 @@
 # lvcreate stops while the metadata still has room for stale marks, and its remedy works online.
 # long
 # subjects: metadata scale
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 

@@ -3,7 +3,7 @@
 # Other LVM commands do not see the shadow of a large VG, whatever they make of MD signatures.
 # long
 # subjects: metadata scale
-# rig: single-arrays --module all --size 1G --disks 3
+# rig: single-arrays --size 1G --disks 3
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 

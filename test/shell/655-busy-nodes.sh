@@ -6,7 +6,7 @@
 # long
 # alone
 # subjects: arrays cluster health
-# rig: pair-arrays --module all --script-time 900
+# rig: pair-arrays --script-time 900
 # breaks its node
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"

@@ -4,7 +4,7 @@
 # recent report until the node has news, and a node that is cut off is still fenced.
 # long
 # subjects: arrays cluster health
-# rig: pair-arrays --module all
+# rig: pair-arrays
 # breaks its node
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"

@@ -4,7 +4,7 @@
 # all writes, also on an inactive mirror, and scrubs are due, run and end.
 # long
 # subjects: arrays cluster scrub snapshots
-# rig: pair-arrays --module all --script-time 900
+# rig: pair-arrays --script-time 900
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 

@@ -4,7 +4,7 @@
 # commit gets it as soon as it accepts writes again. Healing waits for every current leg.
 # long
 # subjects: arrays metadata
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 count=12
 

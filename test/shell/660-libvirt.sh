@@ -4,7 +4,7 @@
 # QEMU process writes to one through the loss and the return of an array.
 # long
 # subjects: clients manual
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/guests.sh"
 . "$RIG_SRC/test/shell/lib/libvirt.sh"
 

@@ -5,7 +5,7 @@
 # long
 # packaged kernel
 # subjects: clients manual
-# rig: pair-arrays --mem 1G --token 20000 --module all --script-time 3600 --disks 3
+# rig: pair-arrays --mem 1G --token 20000 --script-time 3600 --disks 3
 . "$RIG_SRC/test/shell/lib/guests.sh"
 . "$RIG_SRC/test/shell/lib/incus.sh"
 

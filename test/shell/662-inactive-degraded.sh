@@ -4,7 +4,7 @@
 # Incus runs. Unlike the Incus test, this one also runs on Debian 12.
 # long
 # subjects: activation arrays snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/guests.sh"
 
 snapshot() { on 1 lvcreate -n "$1" -s /dev/vg/"$2" -ky -l 100%ORIGIN -pr "${@:3}"; }

@@ -4,7 +4,7 @@
 # it knows to be current. They follow the preferred site, and both survive a restart of cmirrord.
 # long
 # subjects: activation arrays policy
-# rig: pair-arrays --disks 6 --module all --script-time 900
+# rig: pair-arrays --disks 6 --script-time 900
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 cmirrord_kill() { on "$1" 'pkill -KILL -ox cmirrord; while pgrep -x cmirrord; do sleep 0.2; done'; }

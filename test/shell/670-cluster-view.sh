@@ -4,7 +4,7 @@
 # array, a daemon or a node fails.
 # long
 # subjects: dbus health latency policy pvmove scrub snapshots
-# rig: trio-arrays --module 1,3
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"

@@ -5,7 +5,7 @@
 # long
 # breaks its node
 # subjects: health latency scale
-# rig: pair-arrays --module all --mem 1G --token 30000 --script-time 900 --disks 3
+# rig: pair-arrays --mem 1G --token 30000 --script-time 900 --disks 3
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"

@@ -3,7 +3,7 @@
 # The cluster's health is not OK during the faults that no active mirror notices.
 # long
 # subjects: health latency
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 

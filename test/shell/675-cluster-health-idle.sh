@@ -3,7 +3,7 @@
 # The cluster's health follows inactive mirrors and stopped VGs, and planned changes raise no alarm.
 # long
 # subjects: health latency
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 

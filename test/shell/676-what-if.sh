@@ -5,7 +5,7 @@
 # CM_KILLS: a sample of them.
 # long
 # subjects: health policy walk
-# rig: bare --disks 4 --size 96M --mem 768M --module all --script-time 3600
+# rig: bare --disks 4 --size 96M --mem 768M --script-time 3600
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/sample.sh"
 

@@ -4,7 +4,7 @@
 # policy --apply separates them. Then the domains are declared, also while an array is away.
 # long
 # subjects: health policy pvmove san snapshots
-# rig: single-arrays --san 2 --size 100M --module all --script-time 1800 --disks 0
+# rig: single-arrays --san 2 --size 100M --script-time 1800 --disks 0
 . "$RIG_SRC/test/shell/lib/words.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 

@@ -5,7 +5,7 @@
 # long
 # breaks its node
 # subjects: health manual repair snapshots
-# rig: single-arrays --size 192M --module all --script-time 900
+# rig: single-arrays --size 192M --script-time 900
 . "$RIG_SRC/test/shell/lib/rescue.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 

@@ -4,7 +4,7 @@
 # The timer's command, on all nodes at once, starts one scrub. Under writes from three nodes and
 # after fstrim, it finds exactly a planted difference, and rewrites a bad sector on either leg.
 # subjects: scrub snapshots
-# rig: trio-arrays --module all
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 timer=$(sed -n 's/^Environment=//p; s,^ExecStart=@sbindir@/,,p' \

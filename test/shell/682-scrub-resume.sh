@@ -4,7 +4,7 @@
 # A scrub keeps its progress and findings through a resize, a restart of clvmd and a node failure.
 # It does not keep its mirror from being removed.
 # subjects: scrub
-# rig: trio-arrays --module all
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 arrays_vg a b

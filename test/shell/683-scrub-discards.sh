@@ -4,7 +4,7 @@
 # Array b is thin, and ignores discards of less than 256 KiB. fstrim frees its space, and causes no
 # alarm with or without the module. Real differences still do.
 # subjects: module scrub
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 pool_used() { on 1 dmsetup status pool | awk '{ print $6 + 0 }'; }

@@ -3,7 +3,7 @@
 # long
 # Scrubs beside a dying, slow or new leg find all damage, and nothing else.
 # subjects: scrub
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 fill() { on 1 dd if="/dev/$1" of="$2" bs=1M seek="$3" count="$4" oflag=direct status=none; }

@@ -3,7 +3,7 @@
 # Repairs and resyncs copy from the leg that the administrator names, or else from the majority.
 # long
 # subjects: repair scrub
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/good-leg.sh"
 
 # Each command finds the damage on what is then the first leg.

@@ -3,7 +3,7 @@
 # The walk's faults that offer a wrong copy, and commands while a node is down, each once.
 # long
 # subjects: latency scrub walk
-# rig: trio-arrays --disks 5 --size 48M --module 1,3 --script-time 1800
+# rig: trio-arrays --disks 5 --size 48M --script-time 1800
 . "$RIG_SRC/test/shell/lib/walk.sh"
 
 walk --seed 1 --script create heal leg_is_damaged heal array_is_restored heal \

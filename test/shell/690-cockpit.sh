@@ -3,7 +3,7 @@
 # The Cockpit page in Chromium, on the Cockpit of node 1. CM_SCREENSHOTS=DIR keeps the pictures.
 # long
 # subjects: dbus snapshots
-# rig: trio-arrays --systemd --module all --disks 2 --size 512M --mem 768M --script-time 1200
+# rig: trio-arrays --systemd --disks 2 --size 512M --mem 768M --script-time 1200
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/browser.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"

@@ -3,7 +3,7 @@
 # what-if knows that an image of LVM's own RAID has failed, also on another node.
 # long
 # subjects: health identity
-# rig: pair-arrays --disks 2 --size 48M --module all
+# rig: pair-arrays --disks 2 --size 48M
 . "$RIG_SRC/test/shell/lib/restore.sh"
 pv=/dev/mapper
 

@@ -4,7 +4,7 @@
 # includes the witnesses of earlier releases, which do not name their VG.
 # long
 # subjects: arrays metadata
-# rig: pair-arrays --module all --script-time 1200
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/stored.sh"
 
 has_witnesses() { # NODE NAME...

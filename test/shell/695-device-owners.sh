@@ -4,7 +4,7 @@
 # are missing. A cmirrord that cannot open a log refuses a change before anything is suspended.
 # long
 # subjects: arrays changes snapshots
-# rig: pair-arrays --module all --script-time 900
+# rig: pair-arrays --script-time 900
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 put() { on "$1" "echo $2 | timeout $((20 * RIG_SLOW)) dd of=/dev/vg/db bs=4k conv=sync,nocreat \

@@ -5,7 +5,7 @@
 # CM_PARTS selects the parts.
 # long
 # subjects: activation commands health scale
-# rig: pair-arrays --mem 1500M --size 260M --token 30000 --module all --script-time 3600 --disks 2
+# rig: pair-arrays --mem 1500M --size 260M --token 30000 --script-time 3600 --disks 2
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 

@@ -3,7 +3,7 @@
 # Health reports what is the case, and no more, while mirrors are created and deactivated.
 # long
 # subjects: commands health
-# rig: pair-arrays --module all --script-time 900
+# rig: pair-arrays --script-time 900
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 # health_says NODE REGEX [COMMAND]: right after that command.

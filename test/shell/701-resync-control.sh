@@ -4,7 +4,6 @@
 # status, map, watch and top show meanwhile.
 # long
 # subjects: health log
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"

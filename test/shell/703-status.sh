@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # What status, its JSON and the metrics say in each state; they answer when things hang; watch
 # outlives cmirrord and gives the terminal back.
-# stock client
 # long
 # subjects: health
+# rig: trio --module none
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # D-Bus on three nodes: every property of every object, and every signal, in each state of a mirror.
-# Only with the module on all nodes (CM_CLIENT=module) can a resync be paused.
+# Only with the module on all nodes can a resync be paused.
 # long
 # subjects: dbus
 . "$RIG_SRC/test/shell/lib/aux.sh"

@@ -3,7 +3,6 @@
 # On one system bus with lvmdbusd and polkitd: the two services agree, and the manual's rule works.
 # long
 # subjects: dbus
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"
 lvm=com.redhat.lvmdbus1

@@ -5,9 +5,8 @@
 # No write waits for any of it, the service does not grow, and another subscriber misses nothing.
 # It is the stock client whose writes go through cmirrord.
 # long
-# stock client
 # subjects: dbus latency
-# rig: trio --script-time 1200
+# rig: trio --module none --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -3,7 +3,6 @@
 # cmirror-dbusd under systemd, as the manual says to set it up: the first call starts it, the unit's
 # hardening leaves it all that it needs, and it comes back when it is killed.
 # long
-# stock client
 # subjects: dbus systemd
 # rig: trio --systemd --nodes 2
 . "$RIG_SRC/test/shell/lib/aux.sh"

@@ -4,7 +4,7 @@
 # They also work while a node is in standby.
 # long
 # subjects: systemd activation
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/agent.sh"
 

@@ -4,7 +4,7 @@
 # for a started resource, and can start them at any time.
 # long
 # subjects: systemd activation arrays
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/agent.sh"
 

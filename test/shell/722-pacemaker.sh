@@ -3,7 +3,6 @@
 # doc/pacemaker.md word for word: Pacemaker and the stock agents LVM-activate and Filesystem keep a
 # GFS2 on a mirror, through standby, a reboot and a death. No action of theirs fails.
 # long
-# stock client
 # subjects: manual systemd
 # rig: bare --systemd --packages --size 512M --mem 640M --script-time 2400
 . "$RIG_SRC/test/shell/lib/aux.sh"

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # long
-# stock client
 # The package enables the scrub timer, whose sandboxed service scrubs the mirrors that are due.
 # subjects: scrub systemd
 # rig: bare --nodes 1 --systemd --packages --script-time 900

@@ -5,7 +5,7 @@
 # long
 # packaged kernel
 # subjects: releases snapshots
-# rig: pair-arrays --crypto --mem 1G --token 15000 --module all --script-time 999 --disks 3
+# rig: pair-arrays --crypto --mem 1G --token 15000 --script-time 999 --disks 3
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 [ -d "${CM_DEBIAN13_ROOT-/nonexistent}" ] || skip "run test/all/mixed-debian.sh"

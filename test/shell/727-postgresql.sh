@@ -4,7 +4,7 @@
 # array, a snapshot, a crash with a take-over, and a rollback. No committed transaction is missing.
 # long
 # subjects: clients policy snapshots
-# rig: pair-arrays --size 1G --module all --script-time 1200 --disks 3
+# rig: pair-arrays --size 1G --script-time 1200 --disks 3
 . "$RIG_SRC/test/shell/lib/stores.sh"
 . "$RIG_SRC/test/shell/lib/postgresql.sh"
 

@@ -3,7 +3,7 @@
 # After a crash of lvmlockd, an active LV keeps its lock, and the advised reboot is a clean one.
 # long
 # subjects: systemd
-# rig: pair --systemd --module all
+# rig: pair --systemd
 . "$RIG_SRC/test/shell/lib/words.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

@@ -3,7 +3,7 @@
 # Ordinary systemctl commands, and an upgrade with a bad cmirror.conf, cost no mirror and no node.
 # long
 # subjects: snapshots systemd
-# rig: bare --systemd --packages --nodes 2 --two-node --script-time 1500
+# rig: bare --systemd --packages --nodes 2 --two-node --module none --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

@@ -4,7 +4,7 @@
 # long
 # packaged kernel
 # subjects: snapshots systemd
-# rig: pair --systemd --module all --script-time 1500
+# rig: pair --systemd --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

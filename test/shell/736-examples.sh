@@ -4,7 +4,7 @@
 # page, on nodes that have the packages. Each page finds vg/data active on all nodes and in sync.
 # long
 # subjects: manual systemd
-# rig: bare --systemd --packages --module all --disks 4 --size 2G --script-time 1500
+# rig: bare --systemd --packages --disks 4 --size 2G --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"

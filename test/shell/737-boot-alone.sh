@@ -3,7 +3,6 @@
 # A node boots, and finds the others only when systemd has started all that it can: as with knet,
 # whose links take seconds. It joins and activates the mirror; nobody's lockspace stands still.
 # long
-# stock client
 # subjects: systemd
 # rig: bare --systemd --packages --script-time 900
 . "$RIG_SRC/test/shell/lib/aux.sh"

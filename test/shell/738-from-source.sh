@@ -3,7 +3,6 @@
 # doc/from-source.md, word for word, on nodes that have the rig's configuration and run nothing.
 # On the mirror that comes of it: the timer of cmirrorctl(8), METRICS.
 # long
-# stock client
 # subjects: manual systemd
 # rig: bare --systemd --mem 700M --script-time 1800
 . "$RIG_SRC/test/shell/lib/aux.sh"

@@ -4,7 +4,7 @@
 # agent, in two commands on one node. The doctor then has no warning.
 # long
 # subjects: manual san setup systemd
-# rig: bare --systemd --packages --san 2 --size 512M --mem 800M --module all --script-time 1200
+# rig: bare --systemd --packages --san 2 --size 512M --mem 800M --script-time 1200
 . "$RIG_SRC/test/shell/lib/setup.sh"
 
 scene_is_built() {

@@ -5,7 +5,7 @@
 # LV starts in the other site without force, and all heals. CM_FAULTS chooses among the disasters.
 # long
 # subjects: arrays heartbeat manual san setup systemd
-# rig: bare --systemd --packages --san 3 --size 192M --mem 800M --module all --script-time 3000
+# rig: bare --systemd --packages --san 3 --size 192M --mem 800M --script-time 3000
 . "$RIG_SRC/test/shell/lib/sample.sh"
 . "$RIG_SRC/test/shell/lib/setup.sh"
 arrays=('' a b)		# by node; c is in the third location

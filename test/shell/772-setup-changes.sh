@@ -4,7 +4,7 @@
 # after interruptions, and adds a node and a LUN to a cluster that is in use.
 # long
 # subjects: san setup systemd
-# rig: bare --systemd --san 2 --size 128M --mem 800M --module all --script-time 1200
+# rig: bare --systemd --san 2 --size 128M --mem 800M --script-time 1200
 . "$RIG_SRC/test/shell/lib/setup.sh"
 
 # refused SED PATTERN: the plan with this change.

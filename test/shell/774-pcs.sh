@@ -6,7 +6,7 @@
 # or file is lost, no action of Pacemaker fails, and only the crashed node is fenced.
 # long
 # subjects: manual systemd clients arrays
-# rig: bare --systemd --packages --nodes 2 --two-node --mem 1G --module all --size 512M
+# rig: bare --systemd --packages --nodes 2 --two-node --mem 1G --size 512M
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/modes.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"

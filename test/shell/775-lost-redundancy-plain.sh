@@ -3,7 +3,7 @@
 # Lost redundancy is also reported if the mirror was inactive, or plain LVM has repaired it.
 # long
 # subjects: arrays health repair
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"
 

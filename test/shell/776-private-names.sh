@@ -5,7 +5,7 @@
 # move in the background ends with that move, or gives way to a user's on another node.
 # long
 # subjects: activation changes pvmove snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

@@ -4,7 +4,7 @@
 # other runs, but one takes over when the other is dead. A node's own crash costs no wait.
 # long
 # subjects: activation cluster
-# rig: bare --nodes 2 --disks 3 --size 64M --module all --script-time 900
+# rig: bare --nodes 2 --disks 3 --size 64M --script-time 900
 . "$RIG_SRC/test/shell/lib/words.sh"
 refusal='is active in another cluster, on its node 1'
 

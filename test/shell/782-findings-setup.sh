@@ -4,7 +4,7 @@
 # ends it.
 # long
 # subjects: health
-# rig: trio-arrays --nodes 2 --module all --script-time 1200
+# rig: trio-arrays --nodes 2 --script-time 1200
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/setup.sh"
 

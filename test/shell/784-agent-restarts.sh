@@ -3,7 +3,7 @@
 # LVM-activate starts and stops a mirror while clvmd restarts or is stopped, also at a shutdown.
 # long
 # subjects: systemd activation
-# rig: pair --systemd --module all
+# rig: pair --systemd
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/agent.sh"

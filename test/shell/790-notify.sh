@@ -4,7 +4,7 @@
 # sender's mail program hangs, in a partition, and after the sender's death.
 # long
 # subjects: health
-# rig: trio-arrays --module all --script-time 600
+# rig: trio-arrays --script-time 600
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 . "$RIG_SRC/test/shell/lib/notify.sh"

@@ -5,7 +5,7 @@
 # long
 # breaks its node
 # subjects: health latency
-# rig: pair-arrays --module all --script-time 600
+# rig: pair-arrays --script-time 600
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 

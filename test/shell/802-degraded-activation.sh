@@ -3,7 +3,7 @@
 # Activation without a PV: the modes, the refusals, and forcing a leg.
 # long
 # subjects: activation arrays
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

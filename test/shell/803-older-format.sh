@@ -5,7 +5,7 @@
 # long
 # release
 # subjects: log releases
-# rig: bare --module all --nodes 2 --two-node --disks 3 --size 128M
+# rig: bare --nodes 2 --two-node --disks 3 --size 128M
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"

@@ -4,7 +4,7 @@
 # A monitor that hangs is replaced.
 # long
 # subjects: scale
-# rig: single-arrays --module all --size 1G --mem 1500M --disks 3
+# rig: single-arrays --size 1G --mem 1500M --disks 3
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 

@@ -5,7 +5,7 @@
 # long
 # breaks its node
 # subjects: cluster snapshots systemd
-# rig: trio --systemd --nodes 4 --module all --size 256M --script-time 1800
+# rig: trio --systemd --nodes 4 --size 256M --script-time 1800
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

@@ -4,7 +4,7 @@
 # flush that is, and however late its error comes, the write is copied to that leg again.
 # long
 # subjects: arrays
-# rig: pair-arrays --module all --script-time 900
+# rig: pair-arrays --script-time 900
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 # The next flush of node 2 waits in dm-delay, and fails when the array gets its usual table back.

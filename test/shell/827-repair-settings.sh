@@ -3,7 +3,7 @@
 # Repairs and mirrored logs follow lvm.conf as plain LVM reads it, or warn that they cannot.
 # long
 # subjects: arrays repair
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 separate=--config=allocation/mirror_logs_require_separate_pvs=1

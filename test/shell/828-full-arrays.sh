@@ -3,7 +3,7 @@
 # A writer gets ENOSPC from full arrays, also through snapshot targets, and the legs end up equal.
 # long
 # subjects: arrays repair snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 # array_fill ARRAY SECTORS: larger writes fail, so the log can still be written.

@@ -3,7 +3,7 @@
 # Mirrors are extended, created and snapshotted while an array is lost or offline, and catch up.
 # long
 # subjects: arrays changes snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 missing_count() { on 1 lvm.plain vgs --noheadings -o vg_missing_pv_count vg 2> /dev/null | xargs; }

@@ -3,7 +3,7 @@
 # lvconvert --replace for working, offline and lost PVs; --repair replaces what it has room for.
 # long
 # subjects: arrays pvmove repair
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/log-copies.sh"
 
 pv=/dev/mapper

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Leg states in every status interface, with and without the module; leg offline and leg online;
-# and check of a mirror whose first leg is stale.
+# Leg states in every status interface; leg offline and leg online; and check
+# of a mirror whose first leg is stale.
 # long
 # subjects: arrays dbus health
-# rig: pair-arrays --module 1 --disks 5
+# rig: pair-arrays --disks 5
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"

@@ -4,7 +4,7 @@
 # long
 # breaks its node
 # subjects: arrays manual repair
-# rig: pair-arrays --module 1 --disks 5
+# rig: pair-arrays --disks 5
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 . "$RIG_SRC/test/shell/lib/guide.sh"

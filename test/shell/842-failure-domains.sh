@@ -3,7 +3,7 @@
 # No command puts two legs into one declared domain unless asked, and other PV tags mean nothing.
 # long
 # subjects: arrays policy pvmove
-# rig: pair-arrays --disks 5 --size 64M --module all
+# rig: pair-arrays --disks 5 --size 64M
 . "$RIG_SRC/test/shell/lib/domains.sh"
 
 create() { on 1 lvcreate -qq -y -m1 -n m "$@"; }

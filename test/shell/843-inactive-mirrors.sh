@@ -4,7 +4,7 @@
 # heals by itself, and gives way to commands.
 # long
 # subjects: activation arrays
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/domains.sh"
 
 health_has() { { on "$1" cmirrorctl health || :; } | has "$2"; }

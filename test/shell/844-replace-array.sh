@@ -6,7 +6,7 @@
 # with fewer mirrors.
 # long
 # subjects: arrays kills pvmove
-# rig: pair-arrays --module all --script-time 6000
+# rig: pair-arrays --script-time 6000
 . "$RIG_SRC/test/shell/lib/domains.sh"
 . "$RIG_SRC/test/shell/lib/sample.sh"
 

@@ -4,7 +4,7 @@
 # and when it was imported as a clone while degraded. CM_CASES selects among these.
 # long
 # subjects: repair snapshots
-# rig: single-arrays --disks 5 --size 48M --module all
+# rig: single-arrays --disks 5 --size 48M
 . "$RIG_SRC/test/shell/lib/rescue.sh"
 
 vg_stop() { on 1 'vgchange -qq -an vg && vgchange -qq --lock-stop vg'; }

@@ -4,7 +4,7 @@
 # after vgcfgrestore, vgimport, rescue or replace. CM_CASES selects among these.
 # long
 # subjects: identity snapshots
-# rig: pair-arrays --size 48M --module all
+# rig: pair-arrays --size 48M
 . "$RIG_SRC/test/shell/lib/restore.sh"
 pv=/dev/mapper
 spare=d

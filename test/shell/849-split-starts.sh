@@ -3,7 +3,7 @@
 # During a split, neither an activation on all nodes nor a merge takes a mirror to the wrong site.
 # long
 # subjects: activation arrays snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 arrays_vg a b

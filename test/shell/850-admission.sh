@@ -3,7 +3,7 @@
 # Starts with an array missing: what the evidence allows starts, and nothing else.
 # long
 # subjects: activation arrays
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

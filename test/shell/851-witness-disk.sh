@@ -3,7 +3,7 @@
 # A leg misses no write before some node has that failure on its local disk.
 # long
 # subjects: arrays
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

@@ -3,7 +3,7 @@
 # vgcfgrestore brings back legs that have missed writes, beside a log that calls them current.
 # long
 # subjects: identity metadata pvmove
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 

@@ -3,7 +3,7 @@
 # No command forks the metadata, whether the storage link splits or the arrays fail in turn.
 # long
 # subjects: arrays metadata
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 seqno() { on "$1" vgs --noheadings -o vg_seqno vg 2> /dev/null; }

@@ -4,7 +4,7 @@
 # kept.
 # long
 # subjects: arrays metadata
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 is_reported() { on_all 'cmirrorctl health | grep -q "CRITICAL.*metadata of vg has forked"'; }

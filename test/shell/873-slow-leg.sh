@@ -3,7 +3,7 @@
 # Random and sequential reads leave a slow leg, health warns, and both end when the leg recovers.
 # long
 # subjects: arrays module
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 leg() { on 1 cmirrorctl status --json vg/data | jq ".mirrors[0].legs[$1].$2"; }

@@ -3,7 +3,7 @@
 # A node that has lost all arrays writes again when they return, although udev never answers.
 # long
 # subjects: arrays
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 outage_mirror 32M

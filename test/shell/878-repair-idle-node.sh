@@ -3,9 +3,8 @@
 # An in-sync mirror with a core log loses its first leg while only one node writes. The idle node
 # does not prevent the automatic repair.
 # long
-# stock client
 # subjects: arrays repair
-# rig: pair-arrays
+# rig: pair-arrays --module none
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 arrays_vg a b

@@ -4,7 +4,7 @@
 # errors. No write fails or is lost, no node is fenced, and the mirror heals by itself.
 # long
 # subjects: arrays san
-# rig: pair-arrays --san 2 --token 20000 --module all --disks 0
+# rig: pair-arrays --san 2 --token 20000 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 paths_lose() {

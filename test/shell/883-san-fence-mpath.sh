@@ -4,7 +4,7 @@
 # loses its key while it is still a member waits. Nothing is lost, and the mirror heals by itself.
 # long
 # subjects: arrays cluster san
-# rig: bare --san 2 --token 20000 --module all --script-time 900
+# rig: bare --san 2 --token 20000 --script-time 900
 devices=/dev/mapper/a,/dev/mapper/b
 
 # tgtd does not implement PREEMPT AND ABORT, so the agent gets an mpathpersist that sends PREEMPT.

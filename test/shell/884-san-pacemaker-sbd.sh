@@ -4,7 +4,7 @@
 # with its array: its node resets itself, the other continues, and a boot restores everything.
 # long
 # subjects: arrays clients cluster san systemd
-# rig: bare --nodes 2 --san 2 --token 20000 --systemd --module all --script-time 1800
+# rig: bare --nodes 2 --san 2 --token 20000 --systemd --script-time 1800
 watchdog_s=40	# sbd requires more than the quorum device's sync_timeout of 30 s
 
 # Under UML, softdog gets number 1. The DLM fences through Pacemaker.

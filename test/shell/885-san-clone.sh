@@ -4,7 +4,7 @@
 # failure. A VG that is copied to LUNs with new WWIDs starts without force.
 # long
 # subjects: arrays identity san
-# rig: pair-arrays --san 2 --size 64M --token 20000 --module all --disks 0
+# rig: pair-arrays --san 2 --size 64M --token 20000 --disks 0
 . "$RIG_SRC/test/shell/lib/clones.sh"
 
 # lun_clone FROM TO NUMBER: exports a copy of the first LUN of array FROM on array TO.

@@ -5,7 +5,7 @@
 # CM_KILLS: only that many faults.
 # long
 # subjects: arrays clients san
-# rig: trio-arrays --san 2 --token 15000 --module all --script-time 2400 --disks 0
+# rig: trio-arrays --san 2 --token 15000 --script-time 2400 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"
 . "$RIG_SRC/test/shell/lib/gfs2.sh"

@@ -4,7 +4,7 @@
 # leg, and mirrors heal after an array is lost, stalls, or is absent at a boot.
 # long
 # subjects: arrays latency san stalls
-# rig: pair-san --san-kind lio --module all --script-time 1500
+# rig: pair-san --san-kind lio --script-time 1500
 . "$RIG_SRC/test/shell/lib/controllers.sh"
 
 arrays_are_found

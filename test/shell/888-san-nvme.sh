@@ -5,7 +5,7 @@
 # boot, or returns under other device names. The doctor warns of the kernel's default timeouts.
 # long
 # subjects: arrays latency san stalls
-# rig: pair-san --san-kind nvme --module all --script-time 1500
+# rig: pair-san --san-kind nvme --script-time 1500
 . "$RIG_SRC/test/shell/lib/controllers.sh"
 
 # timeout_set NAME SECONDS

@@ -4,7 +4,7 @@
 # None is fenced when all lose them, even if they return one by one.
 # long
 # subjects: arrays cluster policy san
-# rig: trio-arrays --san 2 --module all --script-time 900 --disks 0
+# rig: trio-arrays --san 2 --script-time 900 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 limit_s=40
 

@@ -3,7 +3,7 @@
 # The random walk on three LIO arrays with ALUA, with two LUNs each.
 # long
 # subjects: san walk
-# rig: trio-san --san-kind lio --module all --script-time 10800
+# rig: trio-san --san-kind lio --script-time 10800
 . "$RIG_SRC/test/shell/lib/walk.sh"
 
 walk_random 80

@@ -3,7 +3,7 @@
 # The random walk on three NVMe/TCP arrays, with two LUNs each.
 # long
 # subjects: san walk
-# rig: trio-san --san-kind nvme --module all --script-time 10800
+# rig: trio-san --san-kind nvme --script-time 10800
 . "$RIG_SRC/test/shell/lib/walk.sh"
 
 walk_random 80

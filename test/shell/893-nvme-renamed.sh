@@ -4,7 +4,7 @@
 # their linear origins heal, mirrors go on, and a new LUN replaces a lost one in a full VG.
 # long
 # subjects: arrays latency san snapshots
-# rig: pair-san --san-kind nvme --module all --script-time 1500
+# rig: pair-san --san-kind nvme --script-time 1500
 . "$RIG_SRC/test/shell/lib/controllers.sh"
 . "$RIG_SRC/test/shell/lib/words.sh"
 

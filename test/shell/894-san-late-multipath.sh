@@ -4,7 +4,7 @@
 # to the map, so that the deadline applies and the loss of a path costs no leg.
 # long
 # subjects: arrays san
-# rig: pair-arrays --san 2 --size 64M --token 20000 --module all --disks 0
+# rig: pair-arrays --san 2 --size 64M --token 20000 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
 

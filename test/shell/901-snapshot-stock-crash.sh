@@ -4,7 +4,6 @@
 # copy-outs. It keeps its contents, and plain lvs reports it in either mode.
 # long
 # subjects: snapshots
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 lvm=lvm.plain
 

@@ -3,7 +3,7 @@
 # The snapshot of a mirror is mirrored in every state of its origin and of the arrays, or refused.
 # long
 # subjects: arrays policy snapshots
-# rig: pair-arrays --module all --script-time 1200
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper

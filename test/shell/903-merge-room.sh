@@ -4,7 +4,7 @@
 # nothing: for a shared, inactive or open origin, one that plain LVM runs, and a set.
 # long
 # subjects: snapshots
-# rig: pair-arrays --module all --script-time 1200
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper

@@ -3,7 +3,7 @@
 # Near the limit of mirrors, snapshots are created whole or refused before anything changes.
 # long
 # subjects: scale snapshots
-# rig: single-arrays --module all --mem 3G --token 30000 --script-time 1800
+# rig: single-arrays --mem 3G --token 30000 --script-time 1800
 . "$RIG_SRC/test/shell/lib/stores.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 

@@ -4,7 +4,7 @@
 # snapshot, and otherwise keeps waiting. CM_PARTS selects the parts.
 # long
 # subjects: commands snapshots
-# rig: pair-arrays --module all --script-time 1200
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/extension.sh"
 
 said=$RIG_DIR/log/bg-question

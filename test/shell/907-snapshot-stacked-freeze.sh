@@ -4,7 +4,7 @@
 # long
 # packaged kernel
 # subjects: clients snapshots
-# rig: pair --module all --size 300M --script-time 900
+# rig: pair --size 300M --script-time 900
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 # fs_create NODE DEVICE NAME: an ext4 at /run/fs/NAME.

@@ -3,7 +3,7 @@
 # Snapshots that may hold the data of a damaged leg are named on all nodes, and not merged unasked.
 # long
 # subjects: scrub snapshots
-# rig: pair-arrays --module all --script-time 900
+# rig: pair-arrays --script-time 900
 . "$RIG_SRC/test/shell/lib/good-leg.sh"
 
 alarms_are() { # alarms_are NODE NAMES

@@ -4,7 +4,7 @@
 # no snapshot, fill no store, and spare what any node has written since.
 # long
 # subjects: snapshots
-# rig: pair --module all --script-time 900
+# rig: pair --script-time 900
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 # The origin has 12 MiB. Each is shown as its letter, as - if it is zeros, or as ? if it is mixed.

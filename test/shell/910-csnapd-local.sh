@@ -3,7 +3,7 @@
 # csnapd on one node: refusals, restarts, and stores that fill up or hang.
 # long
 # subjects: snapshots
-# rig: bare --nodes 1 --corosync none --module all
+# rig: bare --nodes 1 --corosync none
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap.sh"
 

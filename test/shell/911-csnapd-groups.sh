@@ -3,7 +3,7 @@
 # Twenty stores get twenty groups and ports, over IPv6, and are handed over in order.
 # long
 # subjects: snapshots
-# rig: pair-arrays --module all --ip 6 --size 512M --disks 3
+# rig: pair-arrays --ip 6 --size 512M --disks 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap.sh"
 

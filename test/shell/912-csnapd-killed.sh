@@ -3,7 +3,7 @@
 # The snapshot server is killed at each step of a copy-out.
 # long
 # subjects: snapshots
-# rig: trio-arrays --module all
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap-failover.sh"
 

@@ -3,7 +3,7 @@
 # The snapshot server's node crashes at each step of a copy-out.
 # long
 # subjects: cluster snapshots
-# rig: trio-arrays --module all
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap-failover.sh"
 

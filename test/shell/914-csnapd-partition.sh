@@ -3,7 +3,7 @@
 # The snapshot server is partitioned at each step of a copy-out, and writes on until it is fenced.
 # long
 # subjects: cluster snapshots
-# rig: trio-arrays --module all
+# rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap-failover.sh"
 

@@ -3,7 +3,7 @@
 # csnapd loses one of two links, then a store, and then corosync in a cluster without fencing.
 # long
 # subjects: cluster snapshots
-# rig: bare --nodes 2 --two-node --module all --corosync knet --no-fencing
+# rig: bare --nodes 2 --two-node --corosync knet --no-fencing
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/csnap.sh"
 

@@ -3,7 +3,7 @@
 # With systemd and a snapshot of a mirror: the server is killed, restarted, shut down and booted.
 # long
 # subjects: snapshots systemd
-# rig: pair --systemd --module all
+# rig: pair --systemd
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/csnap.sh"

@@ -5,7 +5,7 @@
 # long
 # breaks its node
 # subjects: cluster snapshots
-# rig: trio-arrays --module all --disks 3
+# rig: trio-arrays --disks 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/last-node.sh"
 

@@ -4,7 +4,7 @@
 # long
 # breaks its node
 # subjects: snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 arrays_vg a b

@@ -4,7 +4,6 @@
 # other snapshots, an extension, a change of the mirror and a reactivation.
 # long
 # subjects: snapshots
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 mirror data 8M

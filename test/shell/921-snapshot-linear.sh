@@ -4,7 +4,6 @@
 # dm-snapshot beside them, and nodes that cannot take part are named.
 # long
 # subjects: snapshots
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 lvm=lvm.plain

@@ -4,7 +4,6 @@
 # The file system is thawed even if everything that froze it is killed.
 # long
 # subjects: clients snapshots
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 writes_continue() {

@@ -4,7 +4,7 @@
 # contents; the one on the lost array is invalid, and stays so when its valid header returns.
 # long
 # subjects: arrays snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 reactivate() {

@@ -4,7 +4,7 @@
 # metadata says, no write fails, and no snapshot changes. CM_CELLS: "VICTIM:PHASE ..." (change.sh).
 # long
 # subjects: kills snapshots
-# rig: trio --module all --script-time 1500
+# rig: trio --script-time 1500
 . "$RIG_SRC/test/shell/lib/origin-kills.sh"
 
 mirror data 8M

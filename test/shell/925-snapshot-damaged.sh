@@ -4,7 +4,6 @@
 # are not written, and the third is unharmed.
 # long
 # subjects: snapshots
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 # header_of NAME: its 4 KiB block on /dev/ubda.

@@ -4,7 +4,6 @@
 # after its boot it activates the origin and its snapshots by itself.
 # long
 # subjects: cluster kills snapshots
-# rig: trio --module all
 . "$RIG_SRC/test/shell/lib/origin-kills.sh"
 
 mirror data 8M

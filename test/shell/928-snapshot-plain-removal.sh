@@ -4,7 +4,7 @@
 # its extents until every node has stopped it.
 # long
 # subjects: snapshots
-# rig: pair --module all
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 store=/dev/ubdb:0-1

@@ -3,7 +3,7 @@
 # Twenty snapshots that are requested at once all succeed, with few workers and no alarm.
 # long
 # subjects: policy scale snapshots
-# rig: pair-arrays --mem 1G --module all --script-time 1800 --disks 3
+# rig: pair-arrays --mem 1G --script-time 1800 --disks 3
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/many-mirrors.sh"
 

@@ -4,7 +4,7 @@
 # would bypass the cluster are refused.
 # long
 # subjects: commands pvmove snapshots
-# rig: pair --module all
+# rig: pair
 . "$RIG_SRC/test/shell/lib/snapshot-commands.sh"
 
 # described ORIGIN OPTIONS...: creates a snapshot, prints what LVM reports, and removes it.

@@ -4,7 +4,7 @@
 # was killed. A leg may be stale. An open origin and an invalid snapshot are refused.
 # long
 # subjects: snapshots
-# rig: pair --module all
+# rig: pair
 . "$RIG_SRC/test/shell/lib/snapshot-commands.sh"
 
 while_open() {

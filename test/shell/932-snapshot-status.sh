@@ -3,7 +3,7 @@
 # A snapshot in cmirrorctl and on D-Bus while it fills, is extended by policy, and overflows.
 # long
 # subjects: dbus health snapshots
-# rig: pair --module all
+# rig: pair
 . "$RIG_SRC/test/shell/lib/snapshot-commands.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"

@@ -4,7 +4,7 @@
 # merge brings a deleted file back.
 # long
 # subjects: manual snapshots
-# rig: pair --module all
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
 

@@ -3,7 +3,7 @@
 # With monitoring on, every node unmounts an invalid snapshot, and nothing else.
 # long
 # subjects: snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 mounts_are() {

@@ -4,7 +4,7 @@
 # size and contents, whether csnapd, dm-snapshot or plain LVM ran it first.
 # long
 # subjects: changes pvmove snapshots
-# rig: pair-arrays --module all --script-time 2400
+# rig: pair-arrays --script-time 2400
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 snapshot_begin() {

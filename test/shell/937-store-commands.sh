@@ -3,7 +3,7 @@
 # Each command works on a mirrored store, whether its origin is shared, exclusive or inactive.
 # long
 # subjects: commands policy pvmove scrub snapshots
-# rig: pair-arrays --module all --script-time 1800
+# rig: pair-arrays --script-time 1800
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper

@@ -4,7 +4,7 @@
 # a while, with the server's node, and for good. Nothing is typed but "replace".
 # long
 # subjects: arrays policy scrub snapshots
-# rig: trio-arrays --module all --script-time 2400
+# rig: trio-arrays --script-time 2400
 . "$RIG_SRC/test/shell/lib/stores.sh"
 . "$RIG_SRC/test/shell/lib/origins.sh"
 

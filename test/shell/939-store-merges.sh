@@ -4,7 +4,7 @@
 # LV, and only a write that has waited costs an unmirrored snapshot.
 # long
 # subjects: snapshots
-# rig: pair-arrays --module all --script-time 1800
+# rig: pair-arrays --script-time 1800
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper

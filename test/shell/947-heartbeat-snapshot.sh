@@ -3,7 +3,7 @@
 # A snapshot of a mirror without a fence agent: the node with its server is cut off under load.
 # long
 # subjects: heartbeat snapshots
-# rig: bare --disks 6 --module all
+# rig: bare --disks 6
 . "$RIG_SRC/test/shell/lib/origins.sh"
 hb_threshold=$((35 * RIG_EMULATED))	# corosync must decide within a third of the dead time
 . "$RIG_SRC/test/shell/lib/heartbeat.sh"

@@ -4,7 +4,7 @@
 # one of them cannot have its snapshot, none gets one.
 # long
 # subjects: policy snapshots
-# rig: pair --module all --script-time 900
+# rig: pair --script-time 900
 . "$RIG_SRC/test/shell/lib/sets.sh"
 
 echo '== a mirror, a linear LV and a mirror with a core log, which both nodes write'

@@ -3,7 +3,7 @@
 # A snapshot set is rolled back only if all its LVs can be. A refusal changes no LV on any node.
 # long
 # subjects: snapshots
-# rig: pair --module all --script-time 900
+# rig: pair --script-time 900
 . "$RIG_SRC/test/shell/lib/sets.sh"
 
 merge=(lvconvert --merge -i1)

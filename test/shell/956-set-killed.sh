@@ -4,7 +4,7 @@
 # and nothing stays suspended or frozen. CM_CELLS: "VICTIM:PHASE:MS ..." (change.sh).
 # long
 # subjects: kills snapshots
-# rig: pair --module all --script-time 900
+# rig: pair --script-time 900
 . "$RIG_SRC/test/shell/lib/sets.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

@@ -4,7 +4,7 @@
 # recovers from each of 20 snapshot sets (CM_SETS), has every earlier commit, and passes pg_amcheck.
 # long
 # subjects: clients snapshots
-# rig: pair --size 1G --module all --script-time 1800
+# rig: pair --size 1G --script-time 1800
 . "$RIG_SRC/test/shell/lib/modes.sh"
 . "$RIG_SRC/test/shell/lib/postgresql.sh"
 

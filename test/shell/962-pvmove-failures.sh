@@ -3,7 +3,7 @@
 # pvmove is aborted, loses a disk, and is interrupted by plain LVM. No data is lost.
 # long
 # subjects: arrays pvmove
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

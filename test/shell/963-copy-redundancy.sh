@@ -3,7 +3,7 @@
 # A mirror survives the loss of its first leg during pvmove and during lvconvert -m+1.
 # long
 # subjects: arrays pvmove
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

@@ -3,7 +3,7 @@
 # A linear LV moves under GFS2, with every victim in every phase.
 # long
 # subjects: kills pvmove
-# rig: trio-arrays --module all --script-time 6000
+# rig: trio-arrays --script-time 6000
 . "$RIG_SRC/test/shell/lib/move-kills.sh"
 
 arrays_vg a b c

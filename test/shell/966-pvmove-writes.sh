@@ -3,7 +3,7 @@
 # pvmove writes only the destination, unless the mirror's legs may differ.
 # long
 # subjects: pvmove scale
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 

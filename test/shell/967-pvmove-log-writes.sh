@@ -3,7 +3,7 @@
 # A log is copied while writers wait, so its copy must not take many round trips to a slow disk.
 # long
 # subjects: pvmove scale
-# rig: single-arrays --module all
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 arrays_vg a b

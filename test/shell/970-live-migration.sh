@@ -4,7 +4,7 @@
 # in exclusive mode.
 # long
 # subjects: activation snapshots
-# rig: pair-arrays --module 1
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/move.sh"
 
@@ -49,7 +49,7 @@ load_end 1
 on 2 lvchange -aey vg/data
 check_exclusive 2 1
 
-echo "== a snapshot, without the module"
+echo "== a snapshot"
 load_start 2
 on 2 lvcreate -s -l4 -n snap vg/data
 on 2 lvremove -f vg/snap

@@ -3,9 +3,8 @@
 # Without the module, cmirror keeps an exclusive mirror through snapshots, merges and lvresize -r.
 # Plain LVM gets it only on request, with a single log, and health says so.
 # long
-# stock client
 # subjects: activation pvmove snapshots
-# rig: pair-arrays --script-time 1200
+# rig: pair-arrays --module none --script-time 1200
 . "$RIG_SRC/test/shell/lib/modes.sh"
 
 fs_mib() {

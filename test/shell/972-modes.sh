@@ -5,7 +5,7 @@
 # CM_ACTIVITIES selects rows. With CM_KILLS, the seed chooses one array for each row.
 # long
 # subjects: activation changes pvmove snapshots
-# rig: pair-arrays --module all --script-time 2400
+# rig: pair-arrays --script-time 2400
 . "$RIG_SRC/test/shell/lib/modes.sh"
 . "$RIG_SRC/test/shell/lib/sample.sh"
 

@@ -3,7 +3,7 @@
 # A node's read_only_volume_list covers the snapshots of a shared LV, also through online changes.
 # long
 # subjects: activation snapshots
-# rig: pair --module all
+# rig: pair
 . "$RIG_SRC/test/shell/lib/words.sh"
 
 # access_is NODE FLAGS LV...

@@ -3,7 +3,7 @@
 # One large discard or zero-out, as from mkfs, keeps few of its pieces in memory at a time.
 # long
 # subjects: module snapshots
-# rig: pair --module all --size 9G
+# rig: pair --size 9G
 . "$RIG_SRC/test/shell/lib/words.sh"
 
 mount -o remount,size=2G "$RIG_DIR/mem"

@@ -4,7 +4,7 @@
 # those that fill up while a file system is being frozen.
 # long
 # subjects: snapshots
-# rig: single-arrays --module all --size 640M --script-time 600
+# rig: single-arrays --size 640M --script-time 600
 . "$RIG_SRC/test/shell/lib/extension.sh"
 
 runs_dm_snapshot() { on 1 test -e "/dev/mapper/vg-$1-que"; }

@@ -4,7 +4,7 @@
 # cmirrord does not read their tables.
 # long
 # subjects: activation commands scale
-# rig: single --module all
+# rig: single
 . "$RIG_SRC/test/shell/lib/aux.sh"
 others=12
 

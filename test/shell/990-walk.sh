@@ -3,7 +3,7 @@
 # The random walk of commands and faults, with a new seed; see doc/internals/walk.md.
 # long
 # subjects: latency walk
-# rig: trio-arrays --disks 5 --size 48M --module all --script-time 10800
+# rig: trio-arrays --disks 5 --size 48M --script-time 10800
 . "$RIG_SRC/test/shell/lib/walk.sh"
 
 walk_random 80

@@ -3,7 +3,7 @@
 # The random walk fails on planted corruption, on planted hangs, and when its commands are refused.
 # long
 # subjects: walk
-# rig: trio-arrays --disks 5 --size 48M --module all
+# rig: trio-arrays --disks 5 --size 48M
 . "$RIG_SRC/test/shell/lib/walk.sh"
 
 # finds TEXT STEP...

@@ -3,7 +3,7 @@
 # Health is critical while I/O to a snapshot hangs, although its origin and its server are idle.
 # long
 # subjects: health snapshots
-# rig: pair-arrays --module all
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/ctl.sh"
 

@@ -4,7 +4,7 @@
 # Only array a has metadata, so that no flush of data can make a commit durable.
 # long
 # subjects: log module pvmove snapshots
-# rig: single-arrays --disks 5 --size 64M --module all --script-time 1800
+# rig: single-arrays --disks 5 --size 64M --script-time 1800
 . "$RIG_SRC/test/shell/lib/power.sh"
 
 pv=/dev/mapper write_through=e

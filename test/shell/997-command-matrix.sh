@@ -4,7 +4,7 @@
 # long
 # breaks its node
 # subjects: changes commands
-# rig: trio-arrays --disks 5 --size 32M --module all --time 14400
+# rig: trio-arrays --disks 5 --size 32M --time 14400
 . "$RIG_SRC/test/shell/lib/matrix.sh"
 
 seed=${CM_SEED:-$SRANDOM}

@@ -4,7 +4,7 @@
 # long
 # breaks its node
 # subjects: activation changes commands snapshots
-# rig: trio-arrays --nodes 2 --disks 3 --size 96M --module all --script-time 1800
+# rig: trio-arrays --nodes 2 --disks 3 --size 96M --script-time 1800
 . "$RIG_SRC/test/shell/lib/words.sh"
 
 pv=/dev/mapper

@@ -4,7 +4,7 @@
 # long
 # breaks its node
 # subjects: activation commands pvmove snapshots
-# rig: single-arrays --size 96M --module all --script-time 1800
+# rig: single-arrays --size 96M --script-time 1800
 . "$RIG_SRC/test/shell/lib/words.sh"
 
 pv=/dev/mapper

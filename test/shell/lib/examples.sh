@@ -78,7 +78,7 @@ examples_page() { # examples_page FILE
 # who does; any other command fails.
 examples_is_run_elsewhere() {
 	case $1 in
-	scripts/demo) grep -q 'scripts/demo" --client' "$RIG_SRC/test/all/clients.sh" ;;
+	scripts/demo) grep -q 'scripts/demo" --client' "$RIG_SRC/test/all/demo.sh" ;;
 	scripts/check) grep -q '^scripts/check ' "$RIG_SRC/.ci/run" ;;
 	*) false ;;
 	esac

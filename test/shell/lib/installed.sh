@@ -21,8 +21,6 @@ install_installed() {
 		cp -P "$path" "$ours/"
 		ln -s lvm "$stock/${path##*/}"
 	done
-	# The machine's mirrors and cmirrord are none of our business.
-	export CM_TEST_RIG_ONLY=1
 }
 
 # packages_layer DEST LAYER: of DEST the tests' own programs and the module, and instead of the rest

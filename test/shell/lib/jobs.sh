@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Rigs side by side, and their results as one TAP stream. Sourced by run, whose $work it takes.
 #
-# A job is a line "CLIENT<tab>OPTIONS<tab>SCRIPT ..." of plan.py, done by job_run of the sourcing
+# A job is a line "OPTIONS<tab>SCRIPT ..." of plan.py, done by job_run of the sourcing
 # script. A script's output and its result come out in one piece, whoever else is writing.
 
 tap_text=
@@ -47,10 +47,10 @@ tap_end() {
 	[ "$failed" = 0 ]
 }
 
-job_add_first() { # job_add_first CLIENT OPTIONS SCRIPT...
+job_add_first() { # job_add_first OPTIONS SCRIPT...
 	{
 		flock 8
-		printf '%s\t%s\t%s\n' "$1" "$2" "${*:3}" | cat - "$work/jobs" > "$work/jobs.new"
+		printf '%s\t%s\n' "$1" "${*:2}" | cat - "$work/jobs" > "$work/jobs.new"
 		mv "$work/jobs.new" "$work/jobs"
 	} 8>> "$work/lock"
 }
@@ -59,20 +59,20 @@ job_add_first() { # job_add_first CLIENT OPTIONS SCRIPT...
 job_take() {
 	{
 		flock 8
-		IFS=$'\t' read -r job_client job_options job_scripts < "$work/jobs" || return
+		IFS=$'\t' read -r job_options job_scripts < "$work/jobs" || return
 		sed -i 1d "$work/jobs"
 	} 8>> "$work/lock"
 }
 
 # worker NUMBER: job after job. It is told when to stop, and ends what it has begun.
 worker() {
-	local job_client job_options job_scripts
+	local job_options job_scripts
 	trap - EXIT
 	# Also for who reads what the child writes.
 	trap '[ -z "$child" ] || { kill -TERM "$child"; wait; } 2> /dev/null; exit 143' TERM
 	while job_take; do
 		# shellcheck disable=SC2086 # no blanks in paths here (rig)
-		job_run "$1" "$job_client" "$job_options" $job_scripts
+		job_run "$1" "$job_options" $job_scripts
 	done
 	return 0
 }

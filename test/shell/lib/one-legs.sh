@@ -6,7 +6,7 @@
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/one.sh"
 uuid=cmt-$(cat /proc/sys/kernel/random/uuid)
 dm=/dev/mapper
-client=${CM_CLIENT:+kmod}
+client=${RIG_MODULE:+kmod}
 leg0='' leg1=''
 for part in log0:4M log1:4M leg0:16M leg1:16M; do
 	name=${part%:*}

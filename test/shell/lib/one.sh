@@ -1,8 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Helpers for the 1xx scripts: one machine with device-mapper (a node of the rig, or the machine
-# itself), loop devices, `cmirrord --cluster local`, tables made with dmsetup. Sourced first; runs
-# under set -e.
+# Helpers for the 1xx scripts, which run inside one node: loop devices, `cmirrord --cluster local`,
+# and tables made with dmsetup. Sourced first; runs under set -e.
 #
 # Everything a script makes has the prefix cmt (device names) or lies in $T; the EXIT trap removes
 # it.
@@ -75,7 +74,7 @@ trap 'say "failed (status $?): line $LINENO: $BASH_COMMAND"' ERR
 daemon_start() {
 	modprobe -q dm-log-userspace || true
 	modprobe -q dm-mirror || true
-	[ -z "${CM_CLIENT-}" ] || modprobe dm-log-cmirror
+	[ -z "${RIG_MODULE-}" ] || modprobe dm-log-cmirror
 	cmirrord --cluster local "$@" >> "$T/cmirrord.log" 2>&1 || {
 		say "cmirrord does not start: $(tail -n 3 "$T/cmirrord.log")"
 		return 1
@@ -158,10 +157,10 @@ table_ours() {
 	shift 3
 	while [ $# -gt 0 ] && [ "$1" != -- ]; do legs+=("$1"); shift; done
 	[ $# = 0 ] || { shift; words=("$@"); }
-	if [ -n "${CM_CLIENT-}" ] && [ "$log" = core ]; then
+	if [ -n "${RIG_MODULE-}" ] && [ "$log" = core ]; then
 		args=("$uuid" "$region" "${words[@]}")
 		type=cmirror-core
-	elif [ -n "${CM_CLIENT-}" ]; then
+	elif [ -n "${RIG_MODULE-}" ]; then
 		args=("$uuid" "$(majmin "$log")" "$region" "${words[@]}")
 		type=cmirror-disk
 	elif [ "$log" = core ]; then
@@ -170,7 +169,7 @@ table_ours() {
 		args=("$uuid" integrated_flush clustered-disk "$(majmin "$log")" "$region")
 		args+=("${words[@]}")
 	fi
-	line="0 $(sectors "${legs[0]}") ${CM_CLIENT:+c}mirror $type ${#args[@]} ${args[*]}"
+	line="0 $(sectors "${legs[0]}") ${RIG_MODULE:+c}mirror $type ${#args[@]} ${args[*]}"
 	line+=" ${#legs[@]}"
 	for leg in "${legs[@]}"; do line+=" $(majmin "$leg") 0"; done
 	echo "$line 1 handle_errors"

@@ -3,11 +3,10 @@
 
 A job is one boot of a rig. Each selected script is in exactly one job, and in exactly one of the
 shards. The plan depends only on the tree, the arguments and the environment, so several machines
-agree on the shards. A script's sampled client does not depend on the selection.
+agree on the shards.
 """
 import argparse
 import fnmatch
-import hashlib
 import os
 import re
 import sys
@@ -17,7 +16,6 @@ HERE = Path(__file__).resolve().parent.parent
 UNMEASURED_S = (120.0, 60.0)
 JOB_WALL_S = 600  # a boot is small beside this, and the last job does not run alone for long
 JOB_MIN_CPU_S = 100  # below this, another boot costs more than an even share gains
-CLIENT_NODES = {'module': 'all', 'mixed': '1,3'}
 UNSHARED = {'--bare', '--packages', '--san', '--systemd'}
 
 
@@ -76,38 +74,14 @@ class Script:
         return (any(fnmatch.fnmatchcase(part, pattern) for part in (self.name, self.name[:3]))
                 or any(f'{name}-'.startswith(f'{pattern}-') for name in names))
 
-    def takes_any_client(self) -> bool:
-        return not (self.rig[0] == 'kernel' or '--module' in self.rig or self.has('stock client'))
-
-    def own_options(self) -> dict[str, str]:
-        options = parse_options(PROFILES[self.rig[0]] + self.rig[1:])
+    def options(self) -> dict[str, str]:
+        options = parse_options(['--module', 'all', *PROFILES[self.rig[0]], *self.rig[1:]])
         if {'--bare', '--cluster'} & set(self.rig):
             options.pop('--vg', None)
-        return options
-
-    def client(self) -> str:
-        client = os.environ.get('CM_CLIENT') or 'stock'
-        if client not in ('stock', 'sample', *CLIENT_NODES):
-            raise PlanError(f"CM_CLIENT: stock, module, mixed or sample, not '{client}'")
-        if client != 'sample':
-            return client
-        if not self.takes_any_client():
-            return 'stock'
-        options = self.own_options()
-        choices = ['stock', 'module']
-        if options['--nodes'] != '1' and '--packages' not in options:
-            choices.append('mixed')
-        # Neighbors get the same client, so that they can still share a boot.
-        key = f"{os.environ.get('CM_SEED', '')} {self.name[:2]}"
-        return choices[hashlib.sha256(key.encode()).digest()[0] % len(choices)]
-
-    def options(self) -> dict[str, str]:
-        options = self.own_options() | parse_options(os.environ.get('CM_RIG_OPTIONS', '').split())
+        options |= parse_options(os.environ.get('CM_RIG_OPTIONS', '').split())
         kernel = os.environ.get('CM_KERNEL')
         if kernel and os.environ.get('CM_ENGINE') != 'qemu' and not self.has('packaged kernel'):
             options.setdefault('--kernel', kernel)
-        if self.client() in CLIENT_NODES:
-            options['--module'] = CLIENT_NODES[self.client()]
         if self.has('alone'):
             options['--alone'] = ''
         return options
@@ -129,8 +103,6 @@ def select(names: list[str], suite: str) -> list[Script]:
         scripts = [s for s in scripts if any(map(s.matches, names))]
     else:
         scripts = [s for s in scripts if suite in ('all', 'long' if s.has('long') else 'short')]
-        if os.environ.get('CM_CLIENT') in CLIENT_NODES:
-            scripts = [s for s in scripts if s.takes_any_client()]
     return [s for s in scripts if not any(map(s.matches, left_out))]
 
 
@@ -157,7 +129,7 @@ def pack(scripts: list[Script], rigs: int) -> list[list[Script]]:
     for script in scripts:
         options = script.options()
         options.pop('--script-time', None)
-        key = f'{script.client()} {sorted(options.items())}'
+        key = str(sorted(options.items()))
         job = open_jobs.pop(key, [])
         limit_s = share_s if sum(s.cpu_s for s in job) >= JOB_MIN_CPU_S else JOB_WALL_S
         if not job or wall_s(job) + script.wall_s > limit_s:
@@ -174,7 +146,7 @@ def job_line(job: list[Script]) -> str:
     options.pop('--bare', None)
     options['--script-time'] = str(max(int(s.options().get('--script-time', 600)) for s in job))
     words = ' '.join(word for pair in sorted(options.items()) for word in pair if word)
-    return '\t'.join((job[0].client(), words, ' '.join(str(script.path) for script in job)))
+    return '\t'.join((words, ' '.join(str(script.path) for script in job)))
 
 
 def main() -> None:

@@ -1,8 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Builds a release from the git history, for scripts with a line "# release [COMMIT]". The default
-# is the previous release. Such a script also needs --module among its rig options, and gets a rig
-# of its own.
+# is the previous release. Such a script needs the module on some node, and gets a rig of its own.
 # lib/release.sh uses the result. All builds of the tree share it, in $CM_RELEASE_CACHE.
 # shellcheck disable=SC2154 # test/shell/run sets $top, $work and $no_module
 
