@@ -57,12 +57,6 @@ static int memory_init(struct cml *log)
 		r = bits_alloc(&log->oos, log->region_count);
 	if (!r && cml_has_legs(log))
 		r = bits_alloc(&log->legs.copied.regions, log->region_count);
-	if (!r && log->cfg.is_core)
-		r = bits_alloc(&log->keep.told, log->region_count);
-	if (!r && log->cfg.is_core)
-		r = bits_alloc(&log->keep.kept, log->region_count);
-	if (!r && log->cfg.is_core)
-		r = bits_alloc(&log->keep.left, log->region_count);
 	if (!r)
 		r = cml_pages_alloc(&log->slot_pages, log->geom.map_pages);
 	if (!r)
@@ -76,9 +70,6 @@ static void memory_free(struct cml *log)
 	cml_recent_free(&log->recent);
 	bits_free(&log->oos);
 	bits_free(&log->legs.copied.regions);
-	bits_free(&log->keep.told);
-	bits_free(&log->keep.kept);
-	bits_free(&log->keep.left);
 	cml_pages_free(&log->slot_pages);
 	cml_pages_free(&log->oos_pages);
 	free(log->io_mem);
@@ -147,7 +138,6 @@ void cml_reset_shared(struct cml *log)
 	log->log_health_view = 0; /* as a new member it has said nothing */
 	log->has_tables = false;
 	memset(log->slots, 0, sizeof(log->slots));
-	memset(log->keep.of_slot, 0, sizeof(log->keep.of_slot));
 	memset(log->mem, 0, sizeof(log->mem));
 	memset(log->claim, 0, sizeof(log->claim));
 	legs_copied_reset(log);
@@ -280,10 +270,10 @@ static uint64_t hash_members(const struct cml *log, uint64_t hash)
 
 	for (i = 0; i < CMN_NODES_MAX; i++) {
 		const struct cml_mem *mem = &log->mem[i];
-		uint64_t v[6] = { mem->nodeid, mem->is_whole, mem->join_seq,
+		uint64_t v[5] = { mem->nodeid, mem->is_whole, mem->join_seq,
 				  (uint64_t)mem->is_presuspended * 4 + mem->is_leg_failed * 2u +
 					  mem->is_log_failed,
-				  mem->resume_epoch, (uint64_t)mem->keeper * 2 + mem->is_kept };
+				  mem->resume_epoch };
 
 		if (mem->is_used)
 			hash += cm_hash64(11, v, sizeof(v));
@@ -293,8 +283,8 @@ static uint64_t hash_members(const struct cml *log, uint64_t hash)
 
 uint64_t cml_hash(const struct cml *log)
 {
-	uint64_t v[6] = { log->oos_gen, log->oos_durable, log->merge_epoch, log->epoch,
-			  log->coordinator, log->keep.term };
+	uint64_t v[5] = { log->oos_gen, log->oos_durable, log->merge_epoch, log->epoch,
+			  log->coordinator };
 	uint64_t hash = 1;
 	uint32_t i;
 
@@ -304,8 +294,7 @@ uint64_t cml_hash(const struct cml *log)
 			 bits_words_for(log->region_count) * sizeof(uint64_t));
 	hash = cm_hash64(hash, v, sizeof(v));
 	for (i = 0; i < DISK_SLOTS_MAX; i++) {
-		uint64_t s[3] = { log->slots[i].state, log->slots[i].nodeid,
-				  log->keep.of_slot[i] };
+		uint64_t s[2] = { log->slots[i].state, log->slots[i].nodeid };
 
 		hash = cm_hash64(hash, s, sizeof(s));
 		hash = cm_hash64(hash, log->slots[i].boot_id, 16);
@@ -356,7 +345,6 @@ static void status_members(const struct cml *log, struct cml_status *status)
 		out->log_failed = mem->is_log_failed;
 		out->slot = cml_slot_of(log, mem->nodeid);
 		out->client = mem->client;
-		out->is_kept = mem->is_kept;
 	}
 	for (i = 0; i < DISK_SLOTS_MAX && status->member_count < CMN_NODES_MAX; i++) {
 		if (log->slots[i].state != DISK_SLOT_RUNNING ||
@@ -366,7 +354,6 @@ static void status_members(const struct cml *log, struct cml_status *status)
 		out->nodeid = log->slots[i].nodeid;
 		out->is_gone = true;
 		out->slot = i;
-		out->is_kept = log->keep.of_slot[i];
 	}
 }
 

@@ -105,7 +105,7 @@ static void left_marked_send(struct cml *log)
 	     r = bits_next_set(&log->marks, first + (uint64_t)len_bytes * 8)) {
 		first = r - r % 8;
 		log->leave.tell_from = first;
-		if (!log->cfg.is_core && (cmn_is_crowded(log->cmn) || !cmn_can_serve(log->cmn)))
+		if (cmn_is_crowded(log->cmn) || !cmn_can_serve(log->cmn))
 			return;
 		len_bytes = 4096;
 		if (first + (uint64_t)len_bytes * 8 > log->region_count)
@@ -146,16 +146,8 @@ static void flush_pump(struct cml *log)
 	/* Hazard L27: OOS_SET for a failed write may be under way, or have died with a daemon. */
 	log->leave.is_flushed &= !log->leave.has_nosync;
 	log->leave.tell_from = log->region_count;
-	if (cml_slot_drop(log, log->leave.is_flushed) && cmn_can_serve(log->cmn) &&
-	    !log->cfg.is_core)
+	if (cml_slot_drop(log, log->leave.is_flushed) && cmn_can_serve(log->cmn))
 		log->leave.tell_from = 0;
-	if (log->cfg.is_core && log->unswept_failed && cmn_can_serve(log->cmn)) {
-		bits_fill(&log->marks, true); /* nothing says which of its writes have failed */
-		log->leave.tell_from = 0;
-		left_marked_send(log);
-	}
-	if (log->cfg.is_core)
-		cml_marks_forget(log);
 	step_set(log, CML_LEAVE_OOS);
 }
 
@@ -345,12 +337,9 @@ void cml_export_done(struct cml *log, struct cml_io *io)
  */
 static void core_remember(struct cml *log)
 {
-	bool is_told = log->leave.oos_seq && log->oos_set_delivered >= log->leave.oos_seq;
-
-	log->left_core_oos = log->cfg.is_core && (log->oos_count || log->leave.has_nosync);
-	log->is_unswept = is_alone(log) ? log->left_core_oos
-					: log->cfg.is_core && log->unswept_failed && !is_told;
-	log->unswept_failed = log->is_unswept;
+	log->left_core_oos = log->cfg.is_core &&
+			     (log->oos_count || log->mark_count || log->leave.has_nosync);
+	log->is_unswept = log->unswept_failed = is_alone(log) && log->left_core_oos;
 	log->knows_past |= log->cfg.is_core; /* nothing of it runs any more */
 }
 

@@ -332,7 +332,7 @@ static bool is_lent_to_another(const struct cml *log, const struct cml_inst *ins
 static bool may_start(const struct cml *log, const struct cml_inst *inst)
 {
 	return inst->is_replay ||
-	       (!is_lent_to_another(log, inst) && log->slot_ready && !cml_keep_misleads(log) &&
+	       (!is_lent_to_another(log, inst) && log->slot_ready &&
 		legs_table_may_start(log, inst) &&
 		(inst->client != WIRE_CLIENT_KMOD ||
 		 (cml_slot_is_durable(log) && !cml_io_has(log, CML_IO_SLOT))));
@@ -522,14 +522,15 @@ static void leave_if_unused(struct cml *log)
 	if (log->leave.step != CML_LEAVE_NONE ||
 	    (!is_stuck && (!cml_is_whole(log) || !log->slot_ready)))
 		return;
-	if (cml_has_running(log) || (cml_is_resuming(log) && !log->is_unswept &&
-				     !cml_keep_misleads(log)))
+	if (cml_has_running(log) || (cml_is_resuming(log) && !log->is_unswept))
 		return;
 	cml_leave_start(log);
 }
 
 void cml_inst_pump(struct cml *log)
 {
+	if (!log->cmn->quorate) /* others may go on */
+		cml_sync_said_over(log);
 	resume_timeouts(log);
 	replays_let_go(log);
 	leave_if_unused(log);

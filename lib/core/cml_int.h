@@ -10,7 +10,6 @@
  *	cml_req.c	the other kernel requests; cml_pend.c those that wait
  *	cml_slot.c	the own slot: marks, group commit, lazy clears
  *	cml_recent.h	which marks are too young to go
- *	cml_keep.c	core logs, which have no slots on a disk: other members keep the marks
  *	cml_oos.c	the out-of-sync bitmap, replicated, and its pages
  *	cml_pages.c	which pages of these two bitmaps are on disk (a header of its own)
  *	cml_sb.c	the superblock
@@ -188,9 +187,6 @@ struct cml_mem {
 	uint32_t gen;
 	uint64_t legs_hash;
 	uint64_t resume_epoch; /* log->merge_epoch its kernel has resumed at */
-	/* of a core log: who keeps its marks in this term; and has all of them */
-	uint32_t keeper;
-	bool is_kept;
 	/* not replicated */
 	struct wire_leg_ack leg_ack;
 	struct wire_leg_tested tested;
@@ -261,23 +257,6 @@ struct cml_merge { /* per slot; the coordinator's work, not replicated */
 	bool is_killed;
 	bool is_told;   /* that another machine has its number */
 	bool is_kmod;	   /* its node ran this log with the module when it went */
-	uint64_t asked_view; /* in which the keeper of its marks was asked for them */
-};
-
-/* Marks of a core log, here and at their keepers (cml_keep.c). The bitmaps are there only then. */
-struct cml_keep {
-	/* replicated */
-	uint64_t term; /* began with this view, or with this message */
-	uint32_t of_slot[DISK_SLOTS_MAX]; /* of a dead node: who has all of its marks; 0 = nobody */
-	/* our marks */
-	struct bits told;  /* what our keeper has of them, or is about to get */
-	uint64_t seq;	   /* of the MARKS to be acknowledged; 0 = none */
-	uint64_t sent_gen; /* mark_gen that it carries */
-	uint64_t done_gen; /* marks up to this mark_gen may be answered */
-	/* what we keep */
-	struct bits kept; /* of the living member whose keeper we are */
-	struct bits left; /* of the dead ones */
-	bool is_old;	  /* we were without quorum since: there may have been more */
 };
 
 enum cml_open_step {
@@ -411,7 +390,6 @@ struct cml {
 	struct cml_inst inst[CML_LUIDS_MAX];
 
 	struct cml_km km;
-	struct cml_keep keep;
 
 	/* own slot */
 	struct disk_geom geom;
@@ -787,18 +765,6 @@ void cml_legs_flushed(struct cml *log, uint64_t id, int result);
 uint64_t cml_flush_legs(struct cml *log); /* returns its id */
 uint64_t cml_slot_drop(struct cml *log, bool flushed); /* returns how many marks stay */
 
-/* ---- cml_keep.c: of a core log; of another nothing happens ---- */
-void cml_keep_term(struct cml *log, uint64_t term); /* who keeps whose marks may have changed */
-void cml_keep_gone(struct cml *log, uint32_t nodeid); /* a member; before it is forgotten */
-void cml_keep_doubt(struct cml *log); /* several are gone at once */
-void cml_keep_left(struct cml *log, const struct wire_msg *msg); /* by this LEAVE */
-void cml_keep_back(struct cml *log, uint32_t nodeid); /* it has joined again */
-void cml_keep_pump(struct cml *log);
-bool cml_keep_misleads(const struct cml *log); /* leave before a table of the module starts */
-void cml_marks_deliver(struct cml *log, const struct wire_msg *msg);
-void cml_marks_ack_deliver(struct cml *log, const struct wire_msg *msg);
-void cml_merge_kept_deliver(struct cml *log, const struct wire_msg *msg);
-
 /* ---- cml_oos.c, cml_sb.c ---- */
 bool cml_oos_set(struct cml *log, uint64_t region_nr);
 void cml_oos_set_all(struct cml *log); /* a whole change; claims are left alone */
@@ -869,7 +835,7 @@ void cml_again_deliver(struct cml *log, const struct wire_msg *msg);
 void cml_leave_deliver(struct cml *log, const struct wire_msg *msg);
 void cml_slot_deliver(struct cml *log, const struct wire_msg *msg);
 void cml_node_gone(struct cml *log, uint32_t nodeid); /* out of the view, or a stranger in it */
-void cml_view_changed(struct cml *log, uint32_t gone_count); /* nodes that it has lost */
+void cml_view_changed(struct cml *log);
 void cml_settled(struct cml *log);
 void cml_founder_check(struct cml *log);
 void cml_marks_forget(struct cml *log);

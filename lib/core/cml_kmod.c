@@ -220,8 +220,7 @@ void cml_km_lend(struct cml *log, const struct cml_inst *inst)
 	memset(log->km.failed, 0, sizeof(log->km.failed));
 	bits_fill(&log->dirty, false);
 	log->batch_flushing = false;
-	if (!log->cfg.is_core)
-		cml_marks_forget(log);
+	cml_marks_forget(log);
 }
 
 /* All of them, in chunks from region 0 on. What the disk has beyond them is written over. */
@@ -230,7 +229,7 @@ void cml_km_marks(struct cml *log, uint64_t first, const uint8_t *bits, size_t l
 	uint64_t end = first + (uint64_t)len_bytes * 8;
 	uint32_t i;
 
-	if (!cml_km_writes(log) || log->cfg.is_core || first >= log->region_count)
+	if (!cml_km_writes(log) || first >= log->region_count)
 		return;
 	if (end > log->region_count)
 		end = log->region_count;
@@ -301,9 +300,9 @@ void cml_km_gone(struct cml *log, const struct cml_inst *inst)
 		return;
 	given_back(log);
 	cml_marks_forget(log);
-	cml_slot_read_start(log);
 	if (log->cfg.is_core) /* no slot tells */
 		log->is_unswept = log->unswept_failed = true;
+	cml_slot_read_start(log);
 }
 
 static void presuspend(struct cml *log, struct cml_inst *inst)

@@ -195,7 +195,6 @@ void cml_slot_deliver(struct cml *log, const struct wire_msg *msg)
 		return;
 	mem->is_whole = true; /* the founder, which has read everything before it said so */
 	mem->resume_epoch = mem->is_replay ? 0 : log->merge_epoch;
-	cml_keep_term(log, cmn_msg_id(msg->sender, msg->seq));
 	if (mem->nodeid == log->cmn->cfg.nodeid && log->open.step == CML_OPEN_ANNOUNCE)
 		cml_became_whole(log);
 	for (i = 0; i < CMN_NODES_MAX; i++)
@@ -300,7 +299,6 @@ static void mem_add(struct cml *log, const struct wire_msg *msg)
 	mem->gen = msg->u.join.gen;
 	mem->legs_hash = msg->u.join.legs_hash;
 	mem->is_replay = msg->u.join.is_replay;
-	cml_keep_back(log, mem->nodeid);
 	cml_throttle_again(log);
 }
 
@@ -413,7 +411,6 @@ void cml_leave_deliver(struct cml *log, const struct wire_msg *msg)
 	mem_del(log, msg->sender);
 	log->left_core_synced = was_whole && msg->sender == log->cmn->cfg.nodeid &&
 				is_left_synced(log);
-	cml_keep_left(log, msg);
 }
 
 /* Its claims stay closed (hazard L5): its kernel may be copying, whatever became of its daemon. */
@@ -437,7 +434,6 @@ void cml_node_gone(struct cml *log, uint32_t nodeid)
 		cml_claims_of_node_drop(log, nodeid);
 	else
 		client_note(log, nodeid);
-	cml_keep_gone(log, nodeid);
 	mem_del(log, nodeid);
 }
 
@@ -517,7 +513,7 @@ void cml_health_deliver(struct cml *log, const struct wire_msg *msg)
 
 /* ---- views ---- */
 
-void cml_view_changed(struct cml *log, uint32_t gone_count)
+void cml_view_changed(struct cml *log)
 {
 	log->last_change = log->cmn->view_nr;
 	log->may_have_rival = true;
@@ -528,8 +524,6 @@ void cml_view_changed(struct cml *log, uint32_t gone_count)
 	cml_claims_unfreeze(log);
 	cml_xfer_reset(log);
 	cml_merge_view_changed(log);
-	if (gone_count > 1)
-		cml_keep_doubt(log);
 	if (!cml_mem_find(log, log->cmn->cfg.nodeid)) {
 		log->join_sent = false;
 	} else if (!cml_is_whole(log) && log->open.step == CML_OPEN_NONE) {
@@ -698,7 +692,6 @@ void cml_founder_check(struct cml *log)
 void cml_settled(struct cml *log)
 {
 	cml_throttle_again(log);
-	cml_keep_term(log, log->cmn->view_nr);
 	if (log->stranger_has_state || (cml_is_whole(log) && others_went_on(log->cmn)))
 		conflict(log);
 	cml_founder_check(log);

@@ -12,8 +12,8 @@
  *			(hazards L6, L8)
  *
  * A dead disk page, or one that is not exactly this slot's, counts as all dirty (L26), if the
- * device as such answers. If not, it is for another member, or for later. A core log has no pages:
- * the keeper of the marks sends them (cml_keep.c), and without one all is dirty.
+ * device as such answers. If not, it is for another member, or for later. A core log has no pages,
+ * so all is dirty.
  */
 #include "lib/core/cml_int.h"
 
@@ -295,33 +295,14 @@ static void all_dirty_send(struct cml *log, uint32_t slot, uint32_t page_nr)
 	merge_send(log, slot, disk_page_first_region(page_nr), log->cmn->blob_buf, len_bytes);
 }
 
-/* The keeper ends with a MERGE without bits. Should it go, it is no keeper any more. */
-static void kept_ask(struct cml *log, uint32_t slot)
-{
-	struct cml_merge *merge = &log->merge[slot];
-	struct wire_msg msg = { .type = WIRE_MERGE_KEPT };
-
-	if (merge->asked_view == log->cmn->view_nr)
-		return;
-	merge->asked_view = log->cmn->view_nr;
-	msg.u.merge_kept.nodeid = merge->nodeid;
-	msg.u.merge_kept.slot = (uint16_t)slot;
-	cmn_send(log->cmn, log, &msg);
-}
-
 static void read_pump(struct cml *log, uint32_t slot)
 {
 	struct cml_merge *merge = &log->merge[slot];
 	struct cml_io *io;
 
-	if (log->keep.of_slot[slot]) {
-		kept_ask(log, slot);
-		return;
-	}
 	if (log->cfg.is_core && !merge->page_nr && !cmn_is_crowded(log->cmn))
 		cmn_journal(log->cmn, log, CMN_LG_WARN,
-			    "no complete copy of the dirty bitmap of node %u: all regions out of "
-			    "sync",
+			    "the dirty bits of node %u were in its memory: all regions out of sync",
 			    merge->nodeid);
 	while (merge->page_nr < log->geom.map_pages) {
 		/* One place is left for device_check(); another log may take it, rarely. */
@@ -542,9 +523,6 @@ void cml_merge_deliver(struct cml *log, const struct wire_msg *msg)
 	log->merge_epoch++;
 	if (msg->sender == log->cmn->cfg.nodeid)
 		log->merge_delivered = msg->seq;
-	if (!msg->blob_bytes && msg->sender == log->keep.of_slot[msg->u.merge.slot] &&
-	    log->merge[msg->u.merge.slot].state == CML_MERGE_PROVEN)
-		state_set(log, msg->u.merge.slot, CML_MERGE_READ);
 }
 
 static void ack_send(struct cml *log, const struct wire_msg *msg)
@@ -579,7 +557,6 @@ void cml_merged_deliver(struct cml *log, const struct wire_msg *msg)
 		if (is_of_dead(log, entry))
 			cml_notice(log, CMN_NOTICE_DEAD, entry->nodeid, 0);
 		memset(entry, 0, sizeof(*entry));
-		log->keep.of_slot[msg->u.merged.slot] = 0;
 		cml_sb_changed(log);
 		log->merge_epoch++;
 	} else if (merge->state == CML_MERGE_ANNOUNCED) {

@@ -15,7 +15,6 @@ void cml_pump(struct cml *log)
 	cml_km_pump(log);
 	legs_pump(log);
 	cml_claims_pump(log);
-	cml_keep_pump(log);
 	cml_pend_pump(log);
 	cml_slot_pump(log);
 	cml_handover_pump(log);
@@ -87,14 +86,13 @@ uint64_t cml_deadline_ms(const struct cml *log)
 }
 
 /*
- * ACK and the chunks of a transfer change nothing that a transfer carries. Nor do the marks of a
- * core log: a new term begins when the joiner is whole. Nor a THROTTLE: the joiner hears it.
+ * ACK and the chunks of a transfer change nothing that a transfer carries. Nor does a THROTTLE: the
+ * joiner hears it.
  */
 static bool is_change(uint8_t type)
 {
 	return type != WIRE_ACK && type != WIRE_STATE && type != WIRE_STATE_DONE &&
-	       type != WIRE_MERGED_ACK && type != WIRE_MARKS && type != WIRE_MARKS_ACK &&
-	       type != WIRE_MERGE_KEPT && type != WIRE_THROTTLE && type != WIRE_LEG_ACK &&
+	       type != WIRE_MERGED_ACK && type != WIRE_THROTTLE && type != WIRE_LEG_ACK &&
 	       type != WIRE_LEG_TESTED;
 }
 
@@ -155,15 +153,6 @@ static void msg_shared(struct cml *log, const struct wire_msg *msg)
 		break;
 	case WIRE_LOG_HEALTH:
 		cml_log_health_deliver(log, msg);
-		break;
-	case WIRE_MARKS:
-		cml_marks_deliver(log, msg);
-		break;
-	case WIRE_MARKS_ACK:
-		cml_marks_ack_deliver(log, msg);
-		break;
-	case WIRE_MERGE_KEPT:
-		cml_merge_kept_deliver(log, msg);
 		break;
 	default:
 		legs_deliver(log, msg);

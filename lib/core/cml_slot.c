@@ -23,14 +23,12 @@ static const struct cml_page *page_of(const struct cml *log, uint64_t region_nr)
 
 static bool page_is_durable(const struct cml *log, const struct cml_page *page)
 {
-	return page->set_gen <= (log->cfg.is_core ? log->keep.done_gen : page->durable_gen);
+	return log->cfg.is_core || page->set_gen <= page->durable_gen;
 }
 
 bool cml_slot_is_durable(const struct cml *log)
 {
-	if (log->cfg.is_core)
-		return log->slot_pages.newest_gen <= log->keep.done_gen;
-	return !log->slot_pages.behind.count;
+	return log->cfg.is_core || !log->slot_pages.behind.count;
 }
 
 bool cml_region_is_durable(const struct cml *log, uint64_t region_nr)
@@ -42,8 +40,7 @@ bool cml_region_reached(const struct cml *log, uint64_t region_nr, uint64_t need
 {
 	const struct cml_page *page = page_of(log, region_nr);
 
-	return page_is_durable(log, page) ||
-	       (log->cfg.is_core ? log->keep.done_gen : page->durable_gen) >= need_gen;
+	return page_is_durable(log, page) || page->durable_gen >= need_gen;
 }
 
 void cml_mark(struct cml *log, uint64_t region_nr)
@@ -89,7 +86,6 @@ void cml_slot_pump(struct cml *log)
 {
 	uint32_t nr;
 
-	cml_keep_pump(log);
 	if (log->cfg.is_core || log->slot == CML_NO_SLOT || !log->slot_ready ||
 	    cml_km_writes(log) || log->leave.step == CML_LEAVE_SENT)
 		return;
@@ -116,17 +112,14 @@ void cml_slot_unread(struct cml *log)
 	log->slot_read_next = log->slot_read_busy = 0;
 }
 
-/*
- * A core log's slot is not on a disk: what a former process has left in /run is truly dirty, and
- * that is what can be wrong when this node dies.
- */
+/* A core log has no slot that tells what a table has written without this process knowing. */
 static void core_marks_find(struct cml *log)
 {
-	uint64_t r;
-
-	for (r = bits_next_set(&log->dirty, 0); cml_has_running(log) && r < log->region_count;
-	     r = bits_next_set(&log->dirty, r + 1))
-		cml_mark(log, r);
+	if (!cml_has_running(log) && !log->unswept_failed && (log->knows_past || !log->may_run))
+		return;
+	bits_fill(&log->marks, true);
+	log->mark_count = log->region_count;
+	cml_recent_touch_range(&log->recent, 0, log->region_count);
 }
 
 void cml_slot_read_start(struct cml *log)

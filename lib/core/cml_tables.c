@@ -75,7 +75,6 @@ uint32_t cml_tables_put(const struct cml *log, uint8_t *buf)
 	tables->sb_flags = log->sb_flags;
 	tables->coordinator = log->coordinator;
 	memcpy(tables->slot, log->slots, sizeof(tables->slot));
-	memcpy(tables->keeper, log->keep.of_slot, sizeof(tables->keeper));
 	tables->member_count = tables->claim_count = 0;
 	members_put(log, tables);
 	claims_put(log, tables);
@@ -198,7 +197,6 @@ int cml_tables_get(struct cml *log, const uint8_t *buf, uint32_t len_bytes)
 	log->sb_flags = tables->sb_flags;
 	log->coordinator = tables->coordinator;
 	memcpy(log->slots, tables->slot, sizeof(log->slots));
-	memcpy(log->keep.of_slot, tables->keeper, sizeof(log->keep.of_slot));
 	members_get(log, tables);
 	claims_get(log, tables);
 	return 0;

@@ -270,7 +270,6 @@ void cml_state_done_deliver(struct cml *log, const struct wire_msg *msg)
 	mem->is_whole = true;
 	log->legs.run.member.acked_view = 0; /* it has not heard ours */
 	mem->resume_epoch = mem->is_replay ? 0 : log->merge_epoch;
-	cml_keep_term(log, cmn_msg_id(msg->sender, msg->seq));
 	if (done->nodeid != log->cmn->cfg.nodeid)
 		return;
 	cml_oos_recount(log);

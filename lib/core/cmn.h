@@ -436,8 +436,6 @@ struct cml_member {
 	bool log_failed; /* its own path to the log device */
 	uint32_t slot; /* 0xffffffff = none yet */
 	uint8_t client;
-	/* Of a core log: another member has all of its marks; else its death costs a full copy. */
-	bool is_kept;
 };
 
 struct cml_claimed {
@@ -560,11 +558,6 @@ bool cml_region_is_oos(const struct cml *log, uint64_t region_nr);
 bool cml_region_is_marked(const struct cml *log,
 			  uint64_t region_nr); /* bit in the own slot, memory */
 bool cml_region_is_claimed(const struct cml *log, uint64_t region_nr);
-/*
- * Of a core log: if this life of a node ended now, would the region be copied, for all that this
- * member knows? Not if it believes to have all marks of that node, and none is of this region.
- */
-bool cml_region_is_covered(const struct cml *log, const uint8_t boot_id[16], uint64_t region_nr);
 
 /*
  * Why nobody may activate on this node now: peers without a common protocol, different fencing

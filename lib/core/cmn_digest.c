@@ -29,9 +29,6 @@ static uint64_t of_log(uint64_t hash, const struct cml *log)
 	hash = of_bits(hash, &log->dirty, log->region_count);
 	hash = of_bits(hash, &log->recent.bits, log->recent.bits.count);
 	hash = of_bits(hash, &log->oos, log->region_count);
-	hash = of_bits(hash, &log->keep.told, log->keep.told.count);
-	hash = of_bits(hash, &log->keep.kept, log->keep.kept.count);
-	hash = of_bits(hash, &log->keep.left, log->keep.left.count);
 	hash = cml_pages_digest(&log->slot_pages, hash);
 	hash = cml_pages_digest(&log->oos_pages, hash);
 	if (cml_has_legs(log))

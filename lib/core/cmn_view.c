@@ -269,7 +269,7 @@ static void again_send(struct cmn *cmn, struct cml *log)
 
 static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 {
-	uint32_t i, gone_count = 0;
+	uint32_t i;
 	struct cmn_peer *peer;
 
 	cmn_usage_view_ends(cmn);
@@ -283,7 +283,6 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 			continue;
 		peer->in_view = peer->is_ours = false;
 		peer->left_with_logs = runs_any_log(cmn, peer->nodeid);
-		gone_count++;
 		node_gone(cmn, peer->nodeid);
 	}
 	for (i = 0; i < ev->view.member_count; i++) {
@@ -304,7 +303,7 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 	memset(&cmn->dir_index, 0, sizeof(cmn->dir_index));
 	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i])
-			cml_view_changed(cmn->log[i], gone_count);
+			cml_view_changed(cmn->log[i]);
 	hello_send(cmn);
 	for (i = 0; i < cmn->log_end; i++)
 		if (cmn->log[i] && cml_joins_again(cmn->log[i]))

@@ -250,7 +250,7 @@ void legs_deliver(struct cml *log, const struct wire_msg *msg)
 		legs_poll_deliver(log, msg);
 	else if (msg->type == WIRE_LEG_TESTED)
 		legs_tested_deliver(log, sender, msg);
-	else
+	else if (msg->type == WIRE_LEG_ACK)
 		sender->leg_ack = msg->u.leg_ack;
 }
 

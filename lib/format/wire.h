@@ -178,7 +178,7 @@ struct wire_merge {			/* bits of a dead node's slot; OR them into out of sync */
 	uint32_t nodeid;
 	uint16_t slot;
 	uint64_t first;			/* multiple of 8 */
-	/* blob: bits; none, from the keeper of a core log: that was all */
+	/* blob: bits */
 };
 
 struct wire_merged {			/* all of it was sent, and out of sync is durable */
@@ -206,25 +206,6 @@ struct wire_health {
 
 struct wire_log_health {		/* the sender's own path to the log device */
 	bool ok;
-};
-
-/* Core logs: to the keeper of the sender's marks, which overwrites what it has of them. */
-struct wire_marks {
-	uint64_t term;			/* from when on each member has had this keeper */
-	uint64_t first;			/* multiple of 8 */
-	bool is_all;			/* with this one the keeper has all: to be acknowledged */
-	/* blob: bits */
-};
-
-struct wire_marks_ack {			/* from the keeper */
-	uint32_t nodeid;		/* whose marks */
-	uint64_t term;
-	uint64_t seq;			/* of the MARKS */
-};
-
-struct wire_merge_kept {		/* that node is proven dead: its keeper sends MERGE */
-	uint32_t nodeid;
-	uint16_t slot;
 };
 
 /* PAUSE: value 1 or 0. RATE: KiB/s of all nodes together, 0 = no limit. */
@@ -347,9 +328,6 @@ struct wire_msg {
 		struct wire_resumed resumed;
 		struct wire_health health;	/* PRESUSPENDED and POSTSUSPENDED have no body */
 		struct wire_log_health log_health;
-		struct wire_marks marks;
-		struct wire_marks_ack marks_ack;
-		struct wire_merge_kept merge_kept;
 		struct wire_throttle throttle;
 		struct wire_leg_change leg_change;
 		struct wire_leg_ack leg_ack;

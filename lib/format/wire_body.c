@@ -436,61 +436,6 @@ static void log_health_get(struct wire_rd *rd, struct wire_msg *msg)
 	msg->u.log_health.ok = wire_get_bool(rd);
 }
 
-static void marks_put(const struct wire_msg *msg, struct buf_wr *wr)
-{
-	wr_u64(wr, msg->u.marks.term);
-	wr_u64(wr, msg->u.marks.first);
-	wr_u8(wr, msg->u.marks.is_all);
-}
-
-static void marks_get(struct wire_rd *rd, struct wire_msg *msg)
-{
-	msg->u.marks.term = rd_u64(&rd->rd);
-	msg->u.marks.first = rd_u64(&rd->rd);
-	msg->u.marks.is_all = wire_get_bool(rd);
-}
-
-static bool marks_ok(const struct wire_msg *msg)
-{
-	return bits_ok(msg, msg->u.marks.first);
-}
-
-static void marks_ack_put(const struct wire_msg *msg, struct buf_wr *wr)
-{
-	wr_u32(wr, msg->u.marks_ack.nodeid);
-	wr_u64(wr, msg->u.marks_ack.term);
-	wr_u64(wr, msg->u.marks_ack.seq);
-}
-
-static void marks_ack_get(struct wire_rd *rd, struct wire_msg *msg)
-{
-	msg->u.marks_ack.nodeid = rd_u32(&rd->rd);
-	msg->u.marks_ack.term = rd_u64(&rd->rd);
-	msg->u.marks_ack.seq = rd_u64(&rd->rd);
-}
-
-static bool marks_ack_ok(const struct wire_msg *msg)
-{
-	return msg->u.marks_ack.nodeid && msg->u.marks_ack.seq;
-}
-
-static void merge_kept_put(const struct wire_msg *msg, struct buf_wr *wr)
-{
-	wr_u32(wr, msg->u.merge_kept.nodeid);
-	wr_u16(wr, msg->u.merge_kept.slot);
-}
-
-static void merge_kept_get(struct wire_rd *rd, struct wire_msg *msg)
-{
-	msg->u.merge_kept.nodeid = rd_u32(&rd->rd);
-	msg->u.merge_kept.slot = rd_u16(&rd->rd);
-}
-
-static bool merge_kept_ok(const struct wire_msg *msg)
-{
-	return msg->u.merge_kept.nodeid && msg->u.merge_kept.slot < DISK_SLOTS_MAX;
-}
-
 static void throttle_put(const struct wire_msg *msg, struct buf_wr *wr)
 {
 	wr_u8(wr, msg->u.throttle.kind);
@@ -757,6 +702,9 @@ static bool summary_ok(const struct wire_msg *msg)
 			    word##_put, word##_get, ok_fn }
 #define ROW_EMPTY(number, version) \
 	[WIRE_##number] = { #number, version, 0, 0, 0, false, NULL, NULL, NULL }
+/* Nodes of 0.4.0 send these about their core logs, which this release never joins. */
+#define ROW_UNREAD(number) \
+	[WIRE_##number] = { #number, 2, 0, 0, WIRE_BLOB_MAX, false, NULL, NULL, NULL }
 
 static const struct wire_body bodies[WIRE_TYPE_END] = {
 	[WIRE_HELLO] = { "HELLO", 1, WIRE_HELLO_FIXED_BYTES + 4 + 8 + 2 * BOOL_BYTES, 0, 0, true,
@@ -783,9 +731,9 @@ static const struct wire_body bodies[WIRE_TYPE_END] = {
 	ROW_EMPTY(POSTSUSPENDED, 1),
 	ROW(HEALTH, 1, health, 3, 0, 0, NULL),
 	ROW(LOG_HEALTH, 2, log_health, 1, 0, 0, NULL),
-	ROW(MARKS, 2, marks, 17, 0, WIRE_BLOB_MAX, marks_ok),
-	ROW(MARKS_ACK, 2, marks_ack, 20, 0, 0, marks_ack_ok),
-	ROW(MERGE_KEPT, 2, merge_kept, 6, 0, 0, merge_kept_ok),
+	ROW_UNREAD(MARKS),
+	ROW_UNREAD(MARKS_ACK),
+	ROW_UNREAD(MERGE_KEPT),
 	ROW(THROTTLE, 3, throttle, 13, 0, 0, throttle_ok),
 	ROW(LEG_CHANGE, 4, leg_change, 27, 0, 0, leg_change_ok),
 	ROW(LEG_ACK, 4, leg_ack, 11, 0, 0, leg_ack_ok),

@@ -137,7 +137,7 @@ size_t wire_tables_encode(const struct wire_tables *tables, uint8_t *buf)
 	for (i = 0; i < tables->claim_count; i++)
 		claim_put(&tables->claim[i], tables->version, &wr);
 	for (i = 0; i < WIRE_TABLES_SLOTS; i++)
-		wr_u32(&wr, tables->keeper[i]);
+		wr_u32(&wr, 0);
 	if (tables->version >= 3) {
 		leg_states_put(&tables->legs, &wr);
 		wr_u8(&wr, tables->is_committed);
@@ -221,7 +221,7 @@ int wire_tables_decode(const uint8_t *buf, size_t len_bytes, struct wire_tables 
 	for (i = 0; i < tables->claim_count; i++)
 		claim_get(&rd, tables->version, &tables->claim[i]);
 	for (i = 0; i < WIRE_TABLES_SLOTS; i++)
-		tables->keeper[i] = rd_u32(&rd.rd);
+		(void)rd_u32(&rd.rd);
 	memset(&tables->legs, 0, sizeof(tables->legs));
 	if (tables->version >= 3)
 		leg_states_get(&rd.rd, &tables->legs);

@@ -8,7 +8,7 @@
  *	WIRE_TABLES_SLOTS times   u8 state, u32 nodeid, 16 bytes machine id, 16 bytes boot id
  *	u8 count of members, then each member as struct wire_member
  *	u8 count of claims, then each claim as struct wire_claim
- *	for each slot   u32 keeper
+ *	for each slot   u32 0
  *	in version 3   the leg states, bool is_committed, has_unknown_copies, are_legs_equal
  *
  * doc/internals/wire-format.md has the offsets; test/abi/golden/wire/tables_v3.hex is an example.
@@ -58,7 +58,6 @@ struct wire_tables {
 	uint32_t claim_count;		/* 0..WIRE_CLAIMS_MAX */
 	struct wire_claim claim[WIRE_CLAIMS_MAX];
 	/* Core logs: who has all marks of the dead node of a slot; 0 = nobody */
-	uint32_t keeper[WIRE_TABLES_SLOTS];
 	/* Zero before version 3. */
 	struct leg_states legs;
 	bool is_committed, has_unknown_copies, are_legs_equal;

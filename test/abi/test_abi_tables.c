@@ -55,7 +55,6 @@ static void sample(struct wire_tables *tables, uint8_t version)
 		.id = 0x6162636465666768u, .nodeid = COORDINATOR, .lo = 0x515200, .hi = 0x515300 };
 	tables->claim[0].out[0] = 0x80;
 	memset(tables->claim[0].out + 1, 1, WIRE_CLAIM_BYTES - 1);
-	tables->keeper[2] = OTHER;
 	tables->claim[0].is_exclusive = tables->has_unknown_copies = tables->are_legs_equal = true;
 	tables->legs = sample_legs;
 }
@@ -80,9 +79,8 @@ static void test_image(const struct golden *image, uint8_t version)
 	OK(encodes_to(&got, image), "encode of decode");
 	OK(got.member[1].is_replay && !got.member[0].is_replay &&
 	   got.claim[0].lo == tables.claim[0].lo && got.coordinator == COORDINATOR &&
-	   got.slot[1].nodeid == OTHER && got.member[1].is_log_failed &&
-	   got.keeper[2] == tables.keeper[2] && !got.keeper[1],
-	   "members, claims, slots and keepers are in their places");
+	   got.slot[1].nodeid == OTHER && got.member[1].is_log_failed,
+	   "members, claims and slots are in their places");
 }
 
 static void test_lengths(const struct golden *image)

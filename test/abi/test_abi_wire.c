@@ -73,9 +73,6 @@ static const struct sample samples[] = {
 	{ "postsuspended.hex", { .type = WIRE_POSTSUSPENDED }, 0 },
 	{ "health.hex", { .type = WIRE_HEALTH, .u.health = { 0x3132, true } }, 0 },
 	{ "log_health.hex", { .type = WIRE_LOG_HEALTH, .u.log_health = { true } }, 0 },
-	{ "marks.hex", { .type = WIRE_MARKS, .u.marks = { U64_4, 16, true } }, 3 },
-	{ "marks_ack.hex", { .type = WIRE_MARKS_ACK, .u.marks_ack = { NODE, U64_4, U64_5 } }, 0 },
-	{ "merge_kept.hex", { .type = WIRE_MERGE_KEPT, .u.merge_kept = { NODE, 30 } }, 0 },
 	{ "throttle.hex", { .type = WIRE_THROTTLE,
 			    .u.throttle = { WIRE_THROTTLE_RATE, 10240, 7, NODE } }, 0 },
 	{ "leg_change.hex", { .type = WIRE_LEG_CHANGE,
@@ -279,7 +276,7 @@ int main(void)
 {
 	size_t i;
 
-	IS_U64(CM_ARRAY_COUNT(samples), WIRE_TYPE_END - 1, "an image for every type");
+	IS_U64(CM_ARRAY_COUNT(samples), WIRE_TYPE_END - 1 - 3, "an image for every type that is read");
 	for (i = 0; i < CM_ARRAY_COUNT(samples); i++) {
 		IS_U64(samples[i].msg.type, i + 1, "%s: in order", samples[i].file);
 		test_image(&samples[i]);

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# A node dies while it writes to a mirror with a core log: another one knows its marks, and only
-# these regions are copied.
+# A node dies while it writes to a mirror with a core log: its dirty bits are lost with it, so
+# all regions are copied.
 # long
 # subjects: cluster log
 # rig: trio --module none
@@ -15,10 +15,9 @@ merged() {
 		sed -n "s/.*bits of n$1 are merged: \([0-9]*\) regions.*/\1/p" | tail -n 1
 }
 
-# Each has 4 MiB, 64 regions. Node 1 coordinates, node 3 has the marks of node 2.
 writers_start /dev/vg/data 3600 1024 100
 sleep 5
-! on 1 cmirrorctl status | has 'a full resync' || die "$(on 1 cmirrorctl status)"
+on 1 cmirrorctl status | has 'a full resync' || die "$(on 1 cmirrorctl status)"
 crash_fenced 2
 writers_finish "1 3"
 # Until the merge, the kernel still counts all regions as in sync.
@@ -26,7 +25,7 @@ wait_for 30 "the merge" on 1 'cmirrorctl log | grep "bits of n2 are merged"'
 wait_sync vg/data 120 1
 count=$(merged 2)
 echo "$count regions were out of sync"
-[ "${count:-0}" -gt 0 ] && [ "$count" -le 64 ] || die "'$count' regions out of sync, not 1 to 64"
+[ "$count" = 1024 ] || die "'$count' regions out of sync, not all"
 writers_check 1 /dev/vg/data
 writers_check 3 /dev/vg/data
 check_legs vg/data

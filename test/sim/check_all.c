@@ -313,11 +313,8 @@ void check_issue(struct sim_mirror *m, uint32_t block, bool is_copy)
 	uint32_t r = block / SIM_PER_REGION;
 	const struct sim_truth *t;
 
-	if (s->opts.is_core) {
-		if (!is_copy)
-			check_core_issue(m, r);
+	if (s->opts.is_core)
 		return;
-	}
 	check_exclusion(m, r, is_copy);
 	t = check_truth(s);
 	/* What no node could read may have called it clean: then the copy changes nothing. */

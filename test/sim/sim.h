@@ -304,11 +304,6 @@ struct sim_node {
 	uint64_t settled_at_us;
 	uint32_t lineage;		/* of its replicated state; 0 = it has none */
 
-	/* of a core log (check_core.c) */
-	uint64_t asked;			/* regions its kernel has asked to mark in this boot */
-	uint64_t last_asked;		/* and in the one before: */
-	bool was_kept;			/* it died, and another node has its marks */
-
 	/* kernel */
 	uint32_t kseq;
 	uint64_t luid_last;
@@ -488,7 +483,7 @@ enum sim_mutant {
 	X(msg_slot) X(msg_state) X(msg_leave) X(msg_propose) X(msg_ack) X(ack_busy) \
 	X(propose_patient) X(msg_release) X(msg_giveback) X(msg_void) X(msg_oos_set) \
 	X(msg_oos_durable) X(msg_disk_oos) X(msg_merge) X(msg_merged) X(msg_handover) \
-	X(msg_log_health) X(msg_marks) X(msg_merge_kept) X(merges_kept) X(msg_other) \
+	X(msg_log_health) X(msg_other) \
 	X(throttles) X(throttles_compared) X(suspects) X(confirmations) \
 	X(legs_failed) X(legs_returned) X(legs_rebuilt) X(legs_promoted) X(source_changes) \
 	X(arrays_lost) X(paths_lost) X(arrays_read_only) X(caches_lost) X(arrays_restored) \
@@ -878,12 +873,7 @@ void check_one_owner(struct sim_node *nd);		/* it is granted the oos lock */
 void check_hash(struct sim_node *nd, struct sim_entry *e);
 void check_all(struct sim *s);
 /* Core logs: check_core.c */
-void check_core_issue(struct sim_mirror *m, uint32_t region);
-void check_core_asked(struct sim_node *nd, const struct kabi_req *req);
-void check_core_died(struct sim_node *nd);		/* before it is forgotten */
-void check_core_disturbed(struct sim *s);	/* from now on nobody's marks need be known */
 bool check_core_waits(const struct sim *s);		/* for a proof of death */
-void check_core_merge(struct sim *s, const struct wire_msg *msg);
 void check_final(struct sim *s);
 
 #endif

@@ -40,7 +40,6 @@ static void suspect(struct sim_node *nd)
 		return;
 	sim_trace(s, nd, "is asked to copy region %llu again", (unsigned long long)region_nr);
 	sim_mark(s, MARK_suspects);
-	check_core_disturbed(s);
 	sim_host_event(nd, &ev);
 }
 

@@ -204,7 +204,6 @@ void sim_partition(struct sim *s, uint32_t side, uint64_t for_us)
 		return;
 	s->is_partitioned = true;
 	sim_mark(s, MARK_partitions);
-	check_core_disturbed(s);
 	for (i = 0; i < s->node_count; i++) {
 		s->node[i].side = side == SIM_ANY ? (uint32_t)sim_rand(s, 2) : side >> i & 1;
 		sim_trace(s, &s->node[i], "PARTITION: side %u", s->node[i].side);

@@ -425,8 +425,7 @@ static void count_message(struct sim *s, uint8_t type)
 		[WIRE_OOS_SET] = MARK_msg_oos_set, [WIRE_OOS_DURABLE] = MARK_msg_oos_durable,
 		[WIRE_DISK_OOS] = MARK_msg_disk_oos, [WIRE_MERGE] = MARK_msg_merge,
 		[WIRE_MERGED] = MARK_msg_merged, [WIRE_HANDOVER] = MARK_msg_handover,
-		[WIRE_LOG_HEALTH] = MARK_msg_log_health, [WIRE_MARKS] = MARK_msg_marks,
-		[WIRE_MERGE_KEPT] = MARK_msg_merge_kept,
+		[WIRE_LOG_HEALTH] = MARK_msg_log_health,
 	};
 
 	sim_mark(s, mark[type] ? mark[type] : MARK_msg_other);
@@ -451,10 +450,6 @@ void sim_host_message(struct sim_node *nd, const struct sim_entry *e)
 		  (unsigned long long)msg.seq, msg.sender);
 	if (msg.type == WIRE_WITNESS)
 		check_starts_stale(s);
-	if (msg.type == WIRE_MERGE)
-		check_core_merge(s, &msg);
-	else if (msg.type == WIRE_LEAVE)
-		check_core_disturbed(s);
 	if (msg.type == WIRE_MERGE && sim_mutant(s, MUT_DROP_MERGE, 2))
 		return;
 	if (msg.type == WIRE_OOS_SET && msg.blob_bytes && sim_mutant(s, MUT_FLIP_MSG, 2)) {
@@ -762,8 +757,6 @@ void sim_host_request(struct sim_node *nd, const struct kabi_req *in)
 		answer_region_size(nd, &req);
 		return;
 	}
-	if (is_mark(&req))
-		check_core_asked(nd, &req);
 	if (is_mark(&req) && sim_mutant(nd->s, MUT_EARLY_REPLY, 20))
 		answer(nd, &req, 0);
 	if (nd->s->opts.mutant == MUT_NOT_REMOTE && is_mark(&req) &&

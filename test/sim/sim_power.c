@@ -84,8 +84,6 @@ void sim_daemon_kill(struct sim_node *nd)
 	if (!nd->has_daemon)
 		return;
 	sim_trace(nd->s, nd, "daemon dies");
-	if (nd->is_up)
-		check_core_disturbed(nd->s);
 	sim_small_timer_drop(nd);
 	nd->has_daemon = false;
 	if (nd->s->opts.has_proxies)
@@ -156,7 +154,6 @@ void sim_node_crash(struct sim_node *nd, const char *why)
 		return;
 	sim_trace(s, nd, "CRASHES: %s", why);
 	sim_mark(s, MARK_node_crashes);
-	check_core_died(nd);
 	nd->is_up = false;
 	nd->is_fenced = false;
 	sim_net_drop(nd);

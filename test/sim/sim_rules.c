@@ -33,7 +33,6 @@ static const struct {
 	RULE("L14", "nosync on a log in use", MARK_nosync_tables),
 	RULE("L15", "who is right", MARK_classic_valid, MARK_sb_damaged),
 	RULE("L16", "the last one leaves", MARK_deactivations, MARK_msg_leave),
-	RULE("L25", "marks in another's memory", MARK_msg_marks, MARK_merges_kept),
 	RULE("L26", "pages that are not ours", MARK_pages_damaged, MARK_sb_torn),
 	RULE("L27", "a write that failed", MARK_held_bios, MARK_msg_oos_set),
 	RULE("L28", "copies and caches", MARK_copies_done, MARK_power_losses),

@@ -81,12 +81,6 @@ static void out_send(struct trace_node *n, const struct wire_msg *msg)
 		trace_out(t, " of %u", msg->u.merge.nodeid);
 	if (msg->type == WIRE_MERGED)
 		trace_out(t, " of %u", msg->u.merged.nodeid);
-	if (msg->type == WIRE_MERGE_KEPT)
-		trace_out(t, " of %u", msg->u.merge_kept.nodeid);
-	if (msg->type == WIRE_MARKS_ACK)
-		trace_out(t, " of %u", msg->u.marks_ack.nodeid);
-	if (msg->type == WIRE_MARKS && msg->u.marks.is_all)
-		trace_out(t, " all");
 	if (msg->type == WIRE_THROTTLE)
 		trace_out(t, " %s %u", msg->u.throttle.kind ? "rate" : "pause",
 			  msg->u.throttle.value);

@@ -61,9 +61,6 @@ static struct wire_msg good_of(uint8_t type)
 	case WIRE_STATE_DONE:
 		msg.u.state_done.join_seq = msg.u.state_done.count = msg.u.state_done.nodeid = 1;
 		break;
-	case WIRE_MARKS_ACK:
-		msg.u.marks_ack.seq = msg.u.marks_ack.nodeid = 1;
-		break;
 	case WIRE_LEG_CHANGE:
 		msg.u.leg_change.op = WIRE_LEG_TICK;
 		msg.u.leg_change.gen = 1;
@@ -89,7 +86,6 @@ static struct wire_msg good_of(uint8_t type)
 		break;
 	case WIRE_SLOT:
 	case WIRE_STATE:
-	case WIRE_MERGE_KEPT:
 	case WIRE_MERGE:
 	case WIRE_MERGED:
 	case WIRE_MERGED_ACK:
@@ -192,12 +188,6 @@ struct range_case {
 	X(54, WIRE_MERGED_ACK, true, msg->u.merged_ack.slot = 32) \
 	X(55, WIRE_HANDOVER, true, msg->u.handover.nodeid = 0) \
 	X(56, WIRE_HEALTH, false, msg->u.health.leg = 0xffff) \
-	X(59, WIRE_MARKS, true, msg->u.marks.first = 4) \
-	X(60, WIRE_MARKS, true, msg->u.marks.first = DISK_REGIONS_MAX + 8) \
-	X(61, WIRE_MARKS_ACK, true, msg->u.marks_ack.nodeid = 0) \
-	X(62, WIRE_MARKS_ACK, true, msg->u.marks_ack.seq = 0) \
-	X(63, WIRE_MERGE_KEPT, true, msg->u.merge_kept.nodeid = 0) \
-	X(64, WIRE_MERGE_KEPT, true, msg->u.merge_kept.slot = 32) \
 	X(65, WIRE_THROTTLE, true, msg->u.throttle.kind = WIRE_THROTTLE_END) \
 	X(66, WIRE_THROTTLE, true, msg->u.throttle.value = 2) \
 	X(67, WIRE_THROTTLE, true, msg->u.throttle.serial = 0) \
@@ -265,7 +255,6 @@ static void test_refused(void)
 	patch(WIRE_DISK_OOS, body + 8, "\2", 1, CM_E_WIRE_FIELD, "last 2");
 	patch(WIRE_HEALTH, body + 2, "\2", 1, CM_E_WIRE_FIELD, "ok 2");
 	patch(WIRE_LOG_HEALTH, body, "\2", 1, CM_E_WIRE_FIELD, "log ok 2");
-	patch(WIRE_MARKS, body + 16, "\2", 1, CM_E_WIRE_FIELD, "is_all 2");
 	patch(WIRE_PROPOSE, body, "\0\0\0\0\0\0\0\0", 8, CM_E_WIRE_FIELD, "claim 0");
 	patch(WIRE_PROPOSE, body + 8, "\2", 1, CM_E_WIRE_FIELD, "lo above hi");
 	/* A body that ends one byte early or late, with the header agreeing. */
@@ -285,7 +274,8 @@ static void test_body_lengths(void)
 	for (type = WIRE_HELLO; type < WIRE_TYPE_END; type++) {
 		bool has_blob = type == WIRE_STATE || type == WIRE_OOS_SET ||
 				type == WIRE_DISK_OOS || type == WIRE_MERGE ||
-				type == WIRE_ACK || type == WIRE_RELEASE || type == WIRE_MARKS;
+				type == WIRE_ACK || type == WIRE_RELEASE ||
+				(type >= WIRE_MARKS && type <= WIRE_MERGE_KEPT);
 
 		msg = good_of(type);
 		memset(buf, 0, sizeof(buf));
