@@ -25,6 +25,7 @@ static const struct leg_verb verbs[] = {
 	{ "unpin", WAIT_UNPIN, false, true, CMN_EV_UNPIN },
 	{ "legs-failed", WAIT_NONE, true, true, CMN_EV_LEGS_FAILED },
 	{ "legs-reachable", WAIT_NONE, true, true, CMN_EV_LEGS_REACHABLE },
+	{ "legs-marked", WAIT_NONE, true, true, CMN_EV_LEGS_MARKED },
 	{ "legs-domains", WAIT_NONE, false, true, CMN_EV_LEG_DOMAINS },
 	{ "legs-offline", WAIT_COMMIT, true, true, CMN_EV_LEGS_OFFLINE },
 	{ "legs-online", WAIT_COMMIT, true, true, CMN_EV_LEGS_ONLINE },
@@ -38,7 +39,9 @@ static void wait_describe(const struct mlog *mlog, const struct cml_legs_status 
 	static struct cml_status status;	/* some KiB; one thread */
 
 	cml_status(mlog->cml, &status);
-	if (legs->waits_for)
+	if (legs->marks_ask && legs->states.gen)
+		(void)snprintf(text, size, "waiting for clvmd to mark the leg as stale");
+	else if (legs->waits_for)
 		(void)snprintf(text, size, "waiting for %s to acknowledge or be fenced",
 			       clu_node_name(mlog->host->clu, legs->waits_for));
 	else
@@ -94,7 +97,7 @@ static void change_detect(struct mlog *mlog)
 		status.states.gen = 1;
 	now = (struct leg_watch_values){
 		status.states.gen, status.is_committed, status.needs_table, status.is_cut_off,
-		status.pin, watch->write_errors, status.to_compare,
+		status.pin, watch->write_errors, status.to_compare, status.marks_ask,
 	};
 	if (!watch->serial || memcmp(&now, &watch->seen, sizeof(now)) != 0)
 		watch->serial = ++mlog->host->legs.serial;
@@ -272,20 +275,25 @@ static int request_start(struct host *host, const struct ctl_req *req, struct le
 {
 	struct cmn_event ev = { .type = request->verb->event, .legs = request->legs };
 	const struct mlog *mlog = mlog_find(host, request->uuid);
+	bool may_be_empty = ev.type == CMN_EV_LEGS_REACHABLE || ev.type == CMN_EV_LEGS_MARKED;
 	int r = log_check(mlog, request, err);
 	struct leg_domains domains;
 	struct cml_pin pin;
+	uint64_t offline;
 
 	if (r)
 		return r;
 	if (ev.legs & ~leg_set_all(&mlog->ctr.legs.set) ||
-	    (request->verb->has_legs && !ev.legs && ev.type != CMN_EV_LEGS_REACHABLE)) {
+	    (request->verb->has_legs && !ev.legs && !may_be_empty)) {
 		cm_err_set(err, "legs=%u: must be a mask of the mirror's %u legs", ev.legs,
 			   mlog->ctr.legs.set.count);
 		return -EINVAL;
 	}
 	if (optional_get(req, "compare", mlog->ctr.legs.set.images, &ev.id, err) ||
+	    optional_get(req, "offline", mlog->ctr.legs.set.images, &offline, err) ||
 	    optional_get(req, "drained", UINT64_MAX, &ev.drained_epoch, err))
+		return -EINVAL;
+	if (ev.type == CMN_EV_LEGS_MARKED && ctl_req_get_u64(req, "ask", UINT64_MAX, &ev.id, err))
 		return -EINVAL;
 	if (ev.type == CMN_EV_PIN) {
 		if (legs_pin_parse(req, &mlog->ctr.legs.set, &pin, err))
@@ -300,6 +308,7 @@ static int request_start(struct host *host, const struct ctl_req *req, struct le
 		domains = legs_placement_map(&mlog->persist.head->placement, &mlog->ctr.legs.set);
 		ev.domains = &domains;
 	}
+	ev.offline = (uint32_t)offline;
 	ev.log = mlog->cml;
 	if (request->verb->wait == WAIT_COMMIT)
 		change_send(host, request);

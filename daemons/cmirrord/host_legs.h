@@ -40,6 +40,7 @@ struct leg_watch {
 	uint64_t serial;	/* of its last change */
 	struct leg_watch_values {
 		uint64_t gen, is_committed, needs_table, is_cut_off, pin, write_errors, to_compare;
+		uint64_t marks_ask;
 	} seen;
 };
 

@@ -53,7 +53,7 @@ int log_copies_open(struct log_copies *copies, const struct kabi_ctr *ctr, struc
 		}
 	}
 	/* Plain LVM's table would name this device. It is busy if it is one of the copies. */
-	if (ctr->legs.set.count)
+	if (ctr->legs.set.logs)
 		copies->has_claim =
 			!bdev_open(ctr->dev, O_RDONLY | O_EXCL, &copies->claim_fd, NULL);
 	return 0;

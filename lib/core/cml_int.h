@@ -798,6 +798,7 @@ enum cml_open_step cml_give_up(struct cml *log, enum leg_refusal refusal, const 
 /* Made up by cml_decide() for a node of which nothing is known, not even its boot id. */
 bool cml_slot_is_guess(const struct disk_slot *slot);
 void cml_open_start(struct cml *log);
+void cml_open_read(struct cml *log); /* once the leg states are chosen */
 void cml_open_pump(struct cml *log);
 void cml_open_done(struct cml *log, struct cml_io *io, int result);
 void cml_open_abort(struct cml *log);

@@ -138,19 +138,30 @@ uint32_t cml_unproven_count(const struct cml *log)
 }
 
 /*
- * Its kernel has been running, and no slot says so: its marks were not read, and its writes were
- * not waited for. (Both copies of the superblock were lost, or it is a core log.)
+ * Why the dirty bits of a joining node are unknown, or NULL. Its kernel may have run although no
+ * slot says so, because both superblocks were lost or it is a core log. Or its former cmirrord has
+ * kept a core log's bits for a leg that missed those writes.
  */
+static const char *marks_loss(const struct cml *log, const struct cml_mem *mem)
+{
+	const struct leg_states *states = legs_states(log);
+
+	if (cml_slot_of(log, mem->nodeid) == CML_NO_SLOT)
+		return mem->is_replay ? "runs without a slot" : NULL;
+	if (log->cfg.is_core && (log->legs.set.images & (~states->live | states->joining)))
+		return "has forgotten what a leg missed";
+	return NULL;
+}
+
 static void unlisted_replay(struct cml *log, const struct cml_mem *mem)
 {
-	uint64_t r;
+	const char *loss = mem->is_used && !mem->is_whole ? marks_loss(log, mem) : NULL;
 
-	if (!mem->is_used || mem->is_whole || !mem->is_replay ||
-	    cml_slot_of(log, mem->nodeid) != CML_NO_SLOT)
+	if (!loss)
 		return;
-	cmn_journal(log->cmn, log, CMN_LG_WARN,
-		    "node %u runs without a slot; all regions out of sync", mem->nodeid);
-	for (r = 0; r < log->region_count; r++)
+	cmn_journal(log->cmn, log, CMN_LG_WARN, "node %u %s; all regions out of sync", mem->nodeid,
+		    loss);
+	for (uint64_t r = 0; r < log->region_count; r++)
 		cml_oos_set(log, r);
 	cml_oos_changed(log);
 	log->merge_epoch++;

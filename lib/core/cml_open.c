@@ -291,14 +291,18 @@ static bool slot_prepare(struct cml *log)
 	return true;
 }
 
-static void core_found(struct cml *log)
+void cml_open_read(struct cml *log)
 {
+	if (!log->cfg.is_core) {
+		step_set(log, CML_OPEN_READ_SB);
+		return;
+	}
 	/* A table that runs was told more than anybody knows now (hazard L25). */
 	cml_oos_fill(log, !cml_is_sync_said(log) || cml_is_replayed(log) || log->unswept_failed ||
 				  log->left_core_oos);
 	log->epoch = 1;
-	if (slot_prepare(log))
-		step_set(log, CML_OPEN_SETTLE);
+	cml_state_set(log, CML_ST_OPENING, "waits for the cluster");
+	step_set(log, CML_OPEN_SLOT);
 }
 
 /*
@@ -322,16 +326,14 @@ static void own_pump(struct cml *log)
 	/* What a former attempt has under way belongs to it. */
 	if (!log->owns_oos || cml_io_busy(log))
 		return;
-	if (log->cfg.is_core) {
-		core_found(log);
-		return;
-	}
 	if (!has_heard_rivals(log))
 		return;
-	cml_state_set(log, CML_ST_OPENING, "reads the log device");
-	step_set(log, CML_OPEN_READ_SB);
+	if (!log->cfg.is_core)
+		cml_state_set(log, CML_ST_OPENING, "reads the log device");
 	if (cml_has_legs(log))
 		legs_open_start(log);
+	else
+		cml_open_read(log);
 }
 
 void cml_open_pump(struct cml *log)
@@ -342,6 +344,11 @@ void cml_open_pump(struct cml *log)
 		own_pump(log);
 	if (cml_has_legs(log) && !legs_split_holds_open(log))
 		legs_open_pump(log);
+	if (open->step == CML_OPEN_SLOT && log->cfg.is_core) {	/* it has no superblock */
+		if (!slot_prepare(log))
+			return;
+		step_set(log, CML_OPEN_SETTLE);
+	}
 	if (open->step == CML_OPEN_SETTLE)
 		announce(log);
 	while (open->step >= CML_OPEN_READ_SB && open->step <= CML_OPEN_SLOT_BOTH &&

@@ -282,6 +282,9 @@ void legs_event(struct cml *log, const struct cmn_event *ev)
 	case CMN_EV_LEG_COMPARED:
 		legs_compared(log, ev);
 		break;
+	case CMN_EV_LEGS_MARKED:
+		legs_marks_answer(log, ev);
+		break;
 	case CMN_EV_LEGS_OFFLINE:
 		legs_change_send(log, WIRE_LEG_OFFLINE, ev->legs);
 		break;

@@ -29,6 +29,8 @@ bool legs_record_write(struct cml *log, bool is_final)
 
 	if (cml_io_has(log, CML_IO_RECORD) || log->log_failed || proxy_blocker(log))
 		return false;
+	if (log->cfg.is_core)
+		return !is_final || !legs_is_removing(log) || legs_marks_await(log);
 	if (commit->gen != run->states.gen || (is_final && !commit->is_final)) {
 		commit->gen = run->states.gen;
 		commit->is_final = is_final;

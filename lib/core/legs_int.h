@@ -16,6 +16,7 @@
  *	legs_tick.c	every member: advances the generation after writes
  *	legs_copied.c	every member: remembers copies until then
  *	legs_commit.c	the coordinator: writes the record and commits
+ *	legs_marks.c	what a core log has in place of that record
  *	legs_return.c	the coordinator: takes legs back
  *	legs_compare.c	the coordinator: has clvmd compare them first
  *	legs_open.c	the first member
@@ -91,6 +92,14 @@ struct legs_commit {
 	uint64_t commit_view;
 };
 
+/* A question for the stale marks, and its answer. */
+struct legs_marks {
+	uint64_t ask;		/* 0 = none */
+	uint64_t gen;		/* in which it was asked; 0 = before the start */
+	bool is_answered;
+	uint32_t legs, offline;
+};
+
 struct legs_return {
 	uint64_t change_view, cancel_view;
 	uint64_t check_gen;	/* in which a returning leg's record is being read */
@@ -150,6 +159,7 @@ struct legs_run {
 	struct legs_tests tests;
 	struct legs_missed missed;
 	struct legs_commit commit;
+	struct legs_marks marks;
 	struct legs_return back;
 	struct legs_compare compare;
 	struct legs_tick tick;
@@ -196,6 +206,7 @@ struct cml_legs {
 	struct leg_record witness;
 	struct legs_delegation delegation;
 	uint64_t drain_epoch;	/* ends when a check for abandoned writes may be outdated */
+	uint64_t last_marks_ask;
 	uint64_t shared_change;	/* that the proxies must acknowledge for it, or 0 */
 	bool is_witnessing, is_fetching;
 	bool has_run, has_seen_table;
@@ -369,6 +380,12 @@ void legs_backoff(struct cml *log, uint32_t nr);
 bool legs_return_verify(struct cml *log);
 void legs_return_pump(struct cml *log);
 void legs_check_done(struct cml *log, const struct cml_io *io, int result);
+
+/* ---- legs_marks.c ---- */
+/* Asks once in each generation. Returns whether legs_run.marks has the answer. */
+bool legs_marks_await(struct cml *log);
+uint64_t legs_marks_question(const struct cml *log);	/* 0 = none is open */
+void legs_marks_answer(struct cml *log, const struct cmn_event *ev);
 
 /* ---- legs_compare.c ---- */
 /* The failed legs that may not return yet, and those of them that clvmd is to compare now. */

@@ -195,6 +195,8 @@ static bool feeds_joining(struct cml *log)
 
 	if (log->km.luid)
 		return !(run->states.joining & ~run->member.kernel_joined);
+	if (log->cfg.is_core)
+		return true;
 	if (missed->rewrite_gen != run->states.gen) {
 		missed->rewrite_gen = run->states.gen;
 		missed->rewrite_mark_gen = ++log->mark_gen;

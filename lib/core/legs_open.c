@@ -19,6 +19,12 @@ static void refuse(struct cml *log, enum leg_refusal refusal)
 	};
 
 	log->legs.run = (struct legs_run){ 0 };
+	if (log->cfg.is_core && cml_is_replayed(log)) {
+		/* A running table cannot be refused, and no probe of a log device starts again. */
+		cml_state_set(log, CML_ST_OPENING, text[refusal]);
+		legs_open_start(log);
+		return;
+	}
 	log->open.step = cml_give_up(log, refusal, text[refusal]);
 }
 
@@ -47,6 +53,12 @@ void legs_survey_done(struct cml *log, const struct cml_io *io, int result)
 		legs_survey_add_place(&open->survey, &log->legs.set, nr, io->arg % 2, &record);
 }
 
+/* A linear LV that moves has a core log too, but no choice of a source. */
+static bool has_several_legs_in_core(const struct cml *log)
+{
+	return log->cfg.is_core && legs_are_several(leg_set_real(&log->legs.set));
+}
+
 static void survey_finish(struct cml *log)
 {
 	struct cml_legs *legs = &log->legs;
@@ -63,6 +75,12 @@ static void survey_finish(struct cml *log)
 		survey->unvouched = legs->pin.unvouched;
 		proxy_testify(log, &survey->witnesses);
 	}
+	if (log->cfg.is_core) {
+		survey->marked = legs->run.marks.legs;
+		survey->offline = legs->run.marks.offline;
+	}
+	if (has_several_legs_in_core(log) && (legs->has_run || cml_is_replayed(log)))
+		legs_survey_add(survey, &legs->set, 0, &legs->witness);
 	leg_witnesses_add(&survey->witnesses, &legs->set, &legs->witness);
 	/* Nothing is committed without the acknowledgement of a node whose table runs. */
 	if (legs->witness.count && cml_is_replayed(log))
@@ -88,6 +106,10 @@ static void survey_pump(struct cml *log)
 	}
 	if (cml_io_has(log, CML_IO_SURVEY))
 		return;
+	if (has_several_legs_in_core(log) && !legs_marks_await(log)) {
+		cml_state_set(log, CML_ST_OPENING, "waits for clvmd to read the stale marks");
+		return;
+	}
 	*next = 0;
 	survey_finish(log);
 	refusal = legs_admit(&legs->set, &legs->open.survey, &legs->open.choice);
@@ -97,7 +119,7 @@ static void survey_pump(struct cml *log)
 	}
 	legs->run.states = legs->open.choice.states;
 	legs->run.skipped = legs->open.choice.lost;
-	log->open.step = CML_OPEN_READ_SB;
+	cml_open_read(log);
 }
 
 static bool has_running_slot(const struct cml *log)
@@ -155,9 +177,14 @@ static bool are_equal(const struct cml *log)
 	       !legs->open.choice.lost && !has_running_slot(log);
 }
 
-static void first_generation(struct cml *log)
+static struct legs_log_facts facts_gather(const struct cml *log)
 {
-	struct legs_log_facts facts = {
+	if (log->cfg.is_core)
+		return (struct legs_log_facts){
+			.is_import = true, .is_clean = !log->oos_count, .is_continuous = true,
+			.was_kept_active = true, .time_s = log->cmn->time_s,
+		};
+	return (struct legs_log_facts){
 		.is_import = log->open.is_import,
 		.is_clean = !log->oos_count && !has_running_slot(log),
 		.is_continuous = is_continuous(log),
@@ -167,6 +194,12 @@ static void first_generation(struct cml *log)
 		.had_record = had_record(log),
 		.time_s = log->cmn->time_s,
 	};
+}
+
+static void first_generation(struct cml *log)
+{
+	bool may_be_copying = log->cfg.is_core ? cml_is_replayed(log) : has_running_slot(log);
+	struct legs_log_facts facts = facts_gather(log);
 	struct cml_legs *legs = &log->legs;
 	enum leg_refusal refusal = legs_first_generation(&legs->set, &facts, &legs->open.choice);
 
@@ -177,7 +210,7 @@ static void first_generation(struct cml *log)
 	legs->run.states = legs->open.choice.states;
 	legs->run.are_equal = are_equal(log);
 	/* No copy has the first leg as its target while that is current. */
-	legs->run.has_unknown_copies = log->oos_count && has_running_slot(log) &&
+	legs->run.has_unknown_copies = log->oos_count && may_be_copying &&
 				       (legs->run.states.current & legs->set.images) != leg_bit(0);
 	if (legs->open.choice.is_forced)
 		cmn_journal(log->cmn, log, CMN_LG_WARN, "the administrator declares leg %u current",

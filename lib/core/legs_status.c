@@ -32,6 +32,7 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 	status->domains = legs->domains;
 	status->pin = legs_pin_state(log);
 	status->layout = legs->run.promise;
+	status->marks_ask = legs_marks_question(log);
 	status->refusal = legs->refusal;
 	if (legs->refusal)
 		status->refusal_text = legs->refusal_text;

@@ -143,6 +143,16 @@ int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, uint32
 	return call_with_legs(path, verb, uuid, legs, 0, err);
 }
 
+int legs_ctl_marked(const char *path, const char *uuid, uint64_t ask, uint32_t legs,
+		    uint32_t offline, struct cm_errmsg *err)
+{
+	char verb[80];
+
+	(void)snprintf(verb, sizeof(verb), "legs-marked ask=%llu offline=%u",
+		       (unsigned long long)ask, offline);
+	return call_with_legs(path, verb, uuid, legs, 0, err);
+}
+
 int legs_ctl_compared(const char *path, const char *uuid, const struct legs_comparison *part,
 		      const struct legs_differences *found, struct legs_report *report,
 		      struct cm_errmsg *err)

@@ -8,6 +8,7 @@
  *	unpin uuid= [timeout_ms=]
  *	legs-failed uuid= legs=
  *	legs-reachable uuid= legs= [compare=] [drained=EPOCH]
+ *	legs-marked uuid= legs= ask=NUMBER [offline=]
  *	leg-compared uuid= leg= from= to= [region_size_sect= regions=NUMBER,...]
  *	legs-offline uuid= legs= timeout_ms=
  *	legs-online uuid= legs= timeout_ms=
@@ -95,6 +96,9 @@ int legs_ctl_failed(const char *path, const char *uuid, uint32_t legs,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
 int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, uint32_t compare,
 		       uint64_t drained_epoch, struct cm_errmsg *err) CM_MUST_CHECK;
+/* CMN_EV_LEGS_MARKED, the answer to status.marks_ask. */
+int legs_ctl_marked(const char *path, const char *uuid, uint64_t ask, uint32_t legs,
+		    uint32_t offline, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #define LEGS_DIFFERENCES_MAX 512u
 
@@ -130,7 +134,7 @@ typedef void legs_changed_fn(void *ctx, const char *uuid, const struct legs_repo
 
 /*
  * Waits until a format 2 log changes its leg states, is_committed, needs_table, is_cut_off, pin,
- * to_compare or write_errors.
+ * to_compare, marks_ask or write_errors.
  * Calls @changed for each log that has changed since @cursor, and advances @cursor.
  * With a new cursor or a restarted cmirrord, that is every log. Returns 0 on a timeout too.
  * The first function returns a socket to poll(), and the second closes it.

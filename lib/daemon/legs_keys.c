@@ -66,6 +66,7 @@ static const struct field report_fields[] = {
 	NUMBER("cut_off_node", status.cut_off, UINT32_MAX),
 	NUMBER("is_cut_off", status.is_cut_off, 1),
 	NUMBER("is_reserved_out", status.is_reserved_out, 1),
+	NUMBER("marks_ask", status.marks_ask, UINT64_MAX),
 	NUMBER("needs_table", status.needs_table, 1),
 	NUMBER("write_errors", write_errors, UINT64_MAX),
 	NUMBER("witness_failed", witness_failed, 1),

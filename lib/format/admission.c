@@ -257,6 +257,45 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 	return witnesses_require(survey, choice);
 }
 
+/* Whether the newest of the witnessed generations lacked leg @nr. */
+static bool was_stale_last(const struct leg_witnesses *witnesses, uint32_t nr)
+{
+	for (uint32_t other = 0; other < LEGS_MAX; other++)
+		if (witnesses->stale_gen[other] > witnesses->stale_gen[nr])
+			return false;
+	return witnesses->stale_gen[nr];
+}
+
+/*
+ * A core log drops no leg before it is marked as stale. So an unmarked leg that was once current
+ * holds every acknowledged write, and the first unmarked leg is always such a one.
+ */
+static enum leg_refusal choose_by_marks(const struct leg_set *set, const struct legs_survey *survey,
+					struct legs_choice *choice)
+{
+	bool knows_past = survey->record[0].current & ~survey->marked;
+	struct leg_states *states = &choice->states;
+
+	take_newest(set, survey, knows_past ? leg_bit(0) : 0, choice);
+	states->committed = set->images;
+	states->current &= ~survey->marked;
+	states->offline = states->diverged;
+	choice->offline = survey->offline;
+	choice->lost |= survey->marked;
+	choice->restored = choice->lost | (set->images & ~states->live);
+	if (!(states->current & ~choice->lost))
+		return LEG_REFUSAL_STALE;
+	if (knows_past || !(survey->missing & leg_set_real(set)))
+		return LEG_REFUSAL_NONE;
+	/* The marks may be old, because only the missing leg's disk has the newest metadata. */
+	if (was_stale_last(&survey->witnesses, leg_next(states->current, 0)))
+		return LEG_REFUSAL_STALE;
+	if (survey->witnesses.is_complete)
+		return LEG_REFUSAL_NONE;
+	choice->diverged = missing_unrecorded(set, survey);
+	return survey->waives_witnesses ? LEG_REFUSAL_NONE : LEG_REFUSAL_NO_WITNESS;
+}
+
 /* Only the forced leg and one log copy stay. The others return as after any failure. */
 static enum leg_refusal choose_forced(const struct leg_set *set, const struct legs_survey *survey,
 				      struct legs_choice *choice)
@@ -269,7 +308,7 @@ static enum leg_refusal choose_forced(const struct leg_set *set, const struct le
 		return LEG_REFUSAL_STALE;
 	if (!(force & set->logs))
 		kept |= spare & leg_bit(leg_next(spare, 0));
-	if (!(kept & set->logs))
+	if (set->logs && !(kept & set->logs))
 		return LEG_REFUSAL_NO_LOG;
 	take_newest(set, survey, kept & with_record(set, survey), choice);
 	choice->is_forced = true;
@@ -294,7 +333,8 @@ static enum leg_refusal choose_forced(const struct leg_set *set, const struct le
 static enum leg_refusal admit_start(const struct leg_set *set, const struct legs_survey *survey,
 				    struct legs_choice *choice)
 {
-	enum leg_refusal refusal = choose_safely(set, survey, choice);
+	enum leg_refusal refusal = set->logs ? choose_safely(set, survey, choice) :
+					       choose_by_marks(set, survey, choice);
 
 	if (survey->force)
 		refusal = choose_forced(set, survey, choice);
@@ -416,7 +456,7 @@ enum leg_refusal legs_first_generation(const struct leg_set *set,
 	if (states->gen <= choice->used_gen)
 		states->gen = choice->used_gen + 1;
 	states->untracked |= (choice->restored | choice->diverged) & set->images;
-	states->offline |= choice->diverged;
+	states->offline |= choice->offline | choice->diverged;
 	states->diverged |= choice->diverged;
 	for_each_leg(nr, choice->overruled)
 		states->left_gen[nr] = UINT64_MAX;

@@ -24,12 +24,17 @@ uint32_t admission_superseded_by(const struct metadata_evidence *visible,
 struct legs_survey {
 	const struct leg_states *running;	/* of the members, or NULL for a start */
 	uint32_t returning;			/* then: the legs whose record was read */
-	struct leg_states record[LEGS_MAX];	/* on each log copy, renumbered; gen 0 = none */
+	/*
+	 * On each log copy, renumbered; gen 0 = none. For a core log, record[0] is this node's
+	 * witness, if it has kept the mirror active since it wrote that.
+	 */
+	struct leg_states record[LEGS_MAX];
 	uint64_t second_gen[LEGS_MAX];		/* in the second place of that copy */
 	uint32_t known[LEGS_MAX];		/* the legs that this record names */
 	uint32_t repaired;			/* its record has further legs, all failed */
 	uint32_t missing;			/* absent, unreadable, or not the right LUN */
 	uint32_t marked;			/* stale according to LVM's metadata */
+	uint32_t offline;			/* of these; only for a core log */
 	uint32_t unvouched;			/* have data on a PV without their record */
 	uint32_t unwritable;
 	uint32_t force;
@@ -43,6 +48,7 @@ struct legs_choice {
 	uint32_t restored;	/* of these or the returning ones, in need of a full copy */
 	uint32_t overruled;	/* lost, and to be overwritten although they ran alone */
 	uint32_t diverged;	/* of the lost or returning legs, to stay offline */
+	uint32_t offline;	/* of the lost legs, taken offline by the administrator */
 	uint32_t doubted;	/* marked as stale, and no record tells more */
 	uint32_t added;		/* unknown to the record */
 	uint64_t used_gen;	/* no copy has a later generation */

@@ -88,7 +88,7 @@ static bool logs_take(const char **pos, struct kabi_legs *legs)
 			return false;
 		nr++;
 	} while (text_take(pos, ","));
-	return legs->set.logs;
+	return true;
 }
 
 static bool layout_take(const char **pos, struct kabi_legs *legs)
@@ -134,10 +134,13 @@ int kabi_legs_check(const struct kabi_ctr *ctr, struct cm_errmsg *err)
 
 	if (!set->count && !leg_set_all(set) && !ctr->legs.layout.legs)
 		return 0;
-	if (!set->images || !set->logs || leg_set_all(set) != leg_bit(set->count) - 1)
+	if (!set->images || leg_set_all(set) != leg_bit(set->count) - 1)
 		cm_err_set(err, "log arguments images=, ids= and logs= must name the same legs");
-	else if (!ctr->dev[0] || ctr->gen != LEG_TABLE_GEN)
-		cm_err_set(err, "log argument ids= needs a disk log and gen=%u", LEG_TABLE_GEN);
+	else if (ctr->gen != LEG_TABLE_GEN)
+		cm_err_set(err, "log argument ids= needs gen=%u", LEG_TABLE_GEN);
+	else if (!ctr->dev[0] != !set->logs)
+		cm_err_set(err, "log argument logs= must name %s",
+			   ctr->dev[0] ? "the copies of a disk log" : "no device for a core log");
 	else if (ctr->legs.layout.legs & ~set->images)
 		cm_err_set(err, "log argument layout= names more legs than images=");
 	else

@@ -42,7 +42,7 @@ static inline bool legs_are_several(uint32_t mask)
 struct leg_set {
 	uint32_t count;		/* 0 = log format 1 */
 	uint32_t images;	/* mask of the legs with data */
-	uint32_t logs;		/* mask of the legs with a log copy */
+	uint32_t logs;		/* mask of the legs with a log copy; 0 = a core log */
 	uint32_t id[LEGS_MAX];	/* not 0, no two equal */
 };
 
@@ -58,6 +58,12 @@ static inline uint32_t leg_set_temporary(const struct leg_set *set)
 		if (set->id[nr] == LEG_ID_TEMPORARY)
 			return leg_bit(nr);
 	return 0;
+}
+
+/* The data legs that can become current. */
+static inline uint32_t leg_set_real(const struct leg_set *set)
+{
+	return set->images & ~leg_set_temporary(set);
 }
 
 /* A dm-mirror table: @source first, then the other @legs in ascending order. */

@@ -4,7 +4,8 @@
 
 bool legs_can_lose(const struct leg_set *set, const struct leg_states *states, uint32_t legs)
 {
-	return (states->current & set->images & ~legs) && (legs_complete_logs(set, states) & ~legs);
+	return (states->current & set->images & ~legs) &&
+	       (!set->logs || (legs_complete_logs(set, states) & ~legs));
 }
 
 static void fail(struct leg_states *states, uint32_t legs)
@@ -22,7 +23,7 @@ uint32_t legs_failing(const struct leg_set *set, const struct leg_states *states
 {
 	uint32_t logs = legs_complete_logs(set, states);
 
-	/* A failure of the last log is handled as in format 1, beside that of a leg. */
+	/* The last log copy cannot be dropped, but a data leg that fails with it can. */
 	if (!(logs & ~legs))
 		legs &= ~logs | set->images;
 	return legs_can_lose(set, states, legs) ? legs & states->live : 0;
@@ -125,6 +126,14 @@ void legs_recorded(struct leg_states *states)
 		states->min_gen[nr] = states->gen;
 		states->left_gen[nr] = 0;
 	}
+}
+
+bool legs_marks_suffice(const struct leg_set *set, const struct leg_states *states, uint32_t marked)
+{
+	uint32_t first_unmarked = leg_next(set->images & ~marked, 0);
+
+	return !(set->images & ~states->live & ~marked) &&
+	       (states->current & leg_bit(first_unmarked));
 }
 
 bool legs_is_first_copy(const struct leg_set *set, const struct leg_states *states)

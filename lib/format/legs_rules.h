@@ -21,7 +21,7 @@ static inline uint32_t legs_rebuilding(const struct leg_states *states)
 	return states->live & ~states->current & ~states->joining;
 }
 
-/* Would a current data leg and a complete log copy remain without @legs? */
+/* Would a current data leg remain without @legs, and a complete copy of a disk log? */
 bool legs_can_lose(const struct leg_set *set, const struct leg_states *states, uint32_t legs);
 /* The legs that a FAIL of @legs would drop. */
 uint32_t legs_failing(const struct leg_set *set, const struct leg_states *states, uint32_t legs);
@@ -35,6 +35,9 @@ bool legs_apply(const struct leg_set *set, struct leg_states *states,
 		const struct wire_leg_change *change);
 /* The record of this generation is on every live log copy. */
 void legs_recorded(struct leg_states *states);
+/* May a core log stop writing to its failed legs, if LVM's metadata has these stale marks? */
+bool legs_marks_suffice(const struct leg_set *set, const struct leg_states *states,
+			uint32_t marked);
 /* Only one leg has the data yet, which dm-mirror can express by itself. */
 bool legs_is_first_copy(const struct leg_set *set, const struct leg_states *states);
 struct leg_layout legs_layout(const struct leg_set *set, const struct leg_states *states);

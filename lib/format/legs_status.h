@@ -17,7 +17,7 @@ struct cml_pin {
 	uint32_t missing;	/* legs whose PV is not visible */
 	/* These count only if this node becomes the first member. */
 	uint32_t force;		/* one leg that the administrator declares current, or 0 */
-	uint32_t marked;	/* legs that LVM's metadata marks as stale */
+	uint32_t marked;	/* legs that LVM's metadata marks as stale; not for a core log */
 	uint32_t unvouched;	/* legs with data on a PV without their record */
 	struct leg_witnesses witnesses;
 	uint32_t absent[WIRE_NODES_MAX];	/* if @witnesses lacks only these nodes; then 0 */
@@ -56,6 +56,8 @@ struct cml_legs_status {
 	uint32_t uncompared;		/* failed legs that work here, and await a comparison */
 	uint32_t to_compare;		/* of these, by this node's clvmd, now */
 	uint64_t compared[LEGS_MAX];	/* of those: the next region */
+	/* Not 0: a core log awaits CMN_EV_LEGS_MARKED with this number, to start or to commit. */
+	uint64_t marks_ask;
 	/* The running dm-log-userspace table is outdated; other nodes' writes may wait for it. */
 	bool needs_table;
 	enum cml_pin_state pin;
