@@ -221,7 +221,8 @@ int wire_tables_decode(const uint8_t *buf, size_t len_bytes, struct wire_tables 
 	for (i = 0; i < tables->claim_count; i++)
 		claim_get(&rd, tables->version, &tables->claim[i]);
 	for (i = 0; i < WIRE_TABLES_SLOTS; i++)
-		(void)rd_u32(&rd.rd);
+		if (rd_u32(&rd.rd))
+			return CM_E_WIRE_FIELD;
 	memset(&tables->legs, 0, sizeof(tables->legs));
 	if (tables->version >= 3)
 		leg_states_get(&rd.rd, &tables->legs);

@@ -272,13 +272,17 @@ static void test_foreign_hello(void)
 	golden_free(&image);
 }
 
+#define UNREAD_TYPES (WIRE_MERGE_KEPT - WIRE_MARKS + 1)
+
 int main(void)
 {
 	size_t i;
 
-	IS_U64(CM_ARRAY_COUNT(samples), WIRE_TYPE_END - 1 - 3, "an image for every type that is read");
+	IS_U64(CM_ARRAY_COUNT(samples), WIRE_TYPE_END - 1 - UNREAD_TYPES,
+	       "an image for every type that is read");
 	for (i = 0; i < CM_ARRAY_COUNT(samples); i++) {
-		IS_U64(samples[i].msg.type, i + 1, "%s: in order", samples[i].file);
+		IS_U64(samples[i].msg.type, i + 1 + (i + 1 < WIRE_MARKS ? 0 : UNREAD_TYPES),
+		       "%s: in order", samples[i].file);
 		test_image(&samples[i]);
 		test_lengths(&samples[i]);
 		test_wrong_bytes(&samples[i]);
