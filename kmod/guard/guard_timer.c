@@ -100,7 +100,7 @@ static void overdue_report(struct cmk_log *log, const struct leg_delays *delays)
 	unsigned long legs = delays->overdue & cmk_writable(log), nr;
 
 	prompt &= cmk_writable(log) & log->states.readable;
-	if (!follows_cluster(log) || !(prompt & log->data_legs) || !(prompt & log->log_legs))
+	if (!follows_cluster(log) || !cmk_legs_suffice(log, prompt))
 		return;
 	for_each_set_bit(nr, &legs, CMK_LEGS_MAX) {
 		DMERR_LIMIT("%s: leg %lu has missed the I/O deadline",

@@ -502,6 +502,12 @@ static inline u32 cmk_readable(const struct cmk_log *log)
 	return cmk_is_live(log) ? legs & log->data_legs : 0;
 }
 
+/* Whether the mirror can run on @legs alone. A core log needs no copy. */
+static inline bool cmk_legs_suffice(const struct cmk_log *log, u32 legs)
+{
+	return legs & log->data_legs && (!log->log_legs || legs & log->log_legs);
+}
+
 /* Under log->lock. No dirty bit can become durable until cmirrord has dealt with a failed copy. */
 static inline bool cmk_log_is_stalled(const struct cmk_log *log)
 {

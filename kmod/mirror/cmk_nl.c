@@ -144,10 +144,6 @@ static int slot_get(struct genl_info *info, struct cmk_log *log)
 	if (!has(info, CMIRROR_A_SLOT) || !has(info, CMIRROR_A_SLOT_SECT) ||
 	    !has(info, CMIRROR_A_EPOCH) || !has(info, CMIRROR_A_UUID_HASH))
 		return -EINVAL;
-	if (!cmk_written(log)) {
-		GENL_SET_ERR_MSG(info, "log format 2 requires LEGS before START");
-		return -EINVAL;
-	}
 	sect = get_u64(info, CMIRROR_A_SLOT_SECT);
 	end = cmk_log_sectors(log);
 	if (sect % CMK_PAGE_SECT || sect > end ||
@@ -176,6 +172,10 @@ static int do_start(struct genl_info *info, struct cmk_log *log)
 	if (!error) {
 		if (!has(info, CMIRROR_A_STICKY_MS))
 			return -EINVAL;
+		if (!cmk_written(log)) {
+			GENL_SET_ERR_MSG(info, "LEGS must come before START");
+			return -EINVAL;
+		}
 		r = log->page ? slot_get(info, log) : 0;
 		if (r)
 			return r;
@@ -377,7 +377,7 @@ static bool states_are_valid(const struct cmk_log *log, const struct cmk_leg_sta
 	return !(states->written & ~(log->data_legs | log->log_legs)) &&
 	       !((states->readable | states->joining) & ~states->written) &&
 	       !(states->readable & states->joining) &&
-	       states->readable & log->data_legs && states->written & log->log_legs;
+	       states->readable & log->data_legs && cmk_legs_suffice(log, states->written);
 }
 
 static int do_legs(struct genl_info *info, struct cmk_log *log)

@@ -47,7 +47,7 @@ static int copy_open(struct cmk_log *log, u32 nr, dev_t dev, const char *name)
 	return 0;
 }
 
-static int copies_open(struct cmk_log *log, const char *list)
+static int copies_open(struct cmk_log *log, const char *list, bool is_core)
 {
 	char text[CMIRROR_ARGS_BYTES], *rest = text, *name;
 	dev_t dev;
@@ -61,6 +61,8 @@ static int copies_open(struct cmk_log *log, const char *list)
 			return refuse(log, "logs= has too many entries");
 		if (!strcmp(name, "-") && log->data_legs & BIT(nr))
 			continue;
+		if (is_core)
+			return refuse(log, "logs= of a core log takes only a dash for each leg");
 		if (!dev_parse(name, &dev))
 			return refuse(log, "Invalid device number in logs=");
 		if (cmk_is_log_device(log, dev))
@@ -69,7 +71,7 @@ static int copies_open(struct cmk_log *log, const char *list)
 		if (r)
 			return r;
 	}
-	return log->log_legs ? 0 : refuse(log, "logs= names no device");
+	return is_core || log->log_legs ? 0 : refuse(log, "logs= names no device");
 }
 
 static const char *value_of(const char *key, unsigned int argc, char **argv)
@@ -98,14 +100,14 @@ int cmk_log_devices_open(struct cmk_log *log, const char *name, unsigned int arg
 	}
 	if (!images && !ids && !logs)
 		return name ? copy_open(log, 0, dev, name) : 0;
-	if (!name || !images || !ids || !logs)
-		return refuse(log, "Log format 2 requires a disk log, images=, ids= and logs=");
+	if (!images || !ids || !logs)
+		return refuse(log, "Leg states require images=, ids= and logs=");
 	if (value_of("layout=", argc, argv))
 		return refuse(log, "layout= is only for dm-log-userspace");
 	if (kstrtou32(images, 10, &count) || count < 2 || count >= CMK_LEGS_MAX)
 		return refuse(log, "images= must be 2 to 8");
 	log->data_legs = BIT(count) - 1;
-	return copies_open(log, logs);
+	return copies_open(log, logs, !name);
 }
 
 void cmk_log_devices_close(struct cmk_log *log)

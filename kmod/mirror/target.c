@@ -357,7 +357,7 @@ static void target_resume(struct dm_target *ti)
 
 static struct target_type registered_type = {
 	.name = "cmirror",
-	.version = { 1, 1, 0 },
+	.version = { 1, 2, 0 },	/* 1.2: core logs have leg states */
 	.features = CMK_TARGET_NOWAIT,
 	.module = THIS_MODULE,
 	.ctr = target_ctr,

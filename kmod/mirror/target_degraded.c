@@ -33,7 +33,7 @@ enum verdict cmk_stall(struct target_io *io, struct target_queue *queue)
 	struct target *target = io->target;
 	const struct cmk_log *log = target->log;
 	/* The cluster drops failed legs only if a current leg and a log copy remain. */
-	bool can_continue = cmk_readable(log) && cmk_writable(log) & log->log_legs &&
+	bool can_continue = cmk_readable(log) && cmk_legs_suffice(log, cmk_writable(log)) &&
 			    !log->log_failed;
 
 	if (io->fails_fast) {

@@ -122,8 +122,8 @@
  *	ended, and every slot page has been written to it.
  *	A copy is never held, because other nodes wait for it. This node's claims are cut when a leg
  *	fails, when the WRITTEN data legs change and when the socket closes.
- *	-EINVAL with log format 1, without a CURRENT data leg or a WRITTEN log copy, or unless
- *	CURRENT and JOINING are disjoint parts of WRITTEN.
+ *	-EINVAL with log format 1, without a CURRENT data leg, if a disk log has no WRITTEN copy,
+ *	or unless CURRENT and JOINING are disjoint parts of WRITTEN.
  */
 enum cmirror_cmd {
 	CMIRROR_CMD_UNSPEC,

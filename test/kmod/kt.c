@@ -95,7 +95,7 @@ static void start_answer(struct kt *kt)
 		return;
 	}
 	if (kt_is_format2())
-		(void)kt_legs_retry(kt);	/* a core log refuses it */
+		(void)kt_legs_retry(kt);
 	memset(bits, kt->oos_all ? 0xff : 0, sizeof(bits));
 	if ((kmc_oos(kt->kmc, kt->luid, CMIRROR_OP_LOAD, 0, bits, sizeof(bits)) ||
 	     kmc_mode(kt->kmc, kt->luid, kt->mode ? kt->mode : CMIRROR_MODE_ALL, true) ||
@@ -244,7 +244,7 @@ static int table_load(struct kt *kt, const char *how, bool is_core)
 	char table[512], log[256];
 
 	if (is_core)
-		snprintf(log, sizeof(log), "cmirror-core 2 %s %u", KT_UUID, KT_REGION_SECT);
+		snprintf(log, sizeof(log), "%s", KT_CORE_LOG);
 	else
 		kt_disk_log(log, sizeof(log));
 	snprintf(table, sizeof(table), "0 %u cmirror %s 2 %s 0 %s 0 1 handle_errors",

@@ -26,6 +26,7 @@
 #define KT_SLOT		5u
 #define KT_EPOCH	77u
 #define KT_UUID		"LVM-kt"
+#define KT_CORE_LOG	"cmirror-core 5 " KT_UUID " 128 images=2 ids=a,b logs=-,-"
 /* Shell text that prints the running table with the type that loads it again. */
 #define KT_TABLE	"dmsetup table kt | sed \"s/ mirror / cmirror /\""
 
@@ -148,15 +149,15 @@ int kt_copy_mark(const char *name, uint32_t region);	/* the same on "LOG" or "LO
 
 /*
  * Disk logs have format 2. If "LOG1" is covered, each leg has a log copy; otherwise the log is a
- * third leg. With KT_FORMAT=1 the table has no leg states, like one with a core log.
+ * third leg. With KT_FORMAT=1 their table has no leg states.
  */
 #define KT_NUMBER_BYTES 24
 bool kt_is_format2(void);
-uint32_t kt_all_legs(void);
 void kt_dev_number(const char *name, char out[KT_NUMBER_BYTES]);
 void kt_disk_log(char *out, size_t size);	/* the log's part of the table line */
 int kt_legs_push(struct kt *kt, struct kmod_legs legs);
-int kt_legs_retry(struct kt *kt);		/* the same states, and all legs are tried again */
+/* The same states, or all legs current if those do not fit the table. All legs are tried again. */
+int kt_legs_retry(struct kt *kt);
 /* Be the daemon until the module reports these masks, or for too long. */
 const struct kmod_look *kt_legs_await(struct kt *kt, uint32_t failed, uint32_t joined);
 

@@ -2,6 +2,7 @@
 /* kt_legs.c - tables and leg states of log format 2; see kt.h. */
 #include "test/kmod/kt.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,11 +12,6 @@
 bool kt_is_format2(void)
 {
 	return strcmp(getenv("KT_FORMAT") ?: "2", "1") != 0;
-}
-
-uint32_t kt_all_legs(void)
-{
-	return getenv("KT_LOG1") ? 3 : 7;
 }
 
 void kt_dev_number(const char *name, char out[KT_NUMBER_BYTES])
@@ -54,11 +50,14 @@ int kt_legs_push(struct kt *kt, struct kmod_legs legs)
 int kt_legs_retry(struct kt *kt)
 {
 	struct kmod_legs legs = kt->legs;
+	int r;
 
-	if (!legs.written)
-		legs.written = legs.current = kt_all_legs();
 	legs.retry = legs.written;
-	return kt_legs_push(kt, legs);
+	r = legs.written ? kt_legs_push(kt, legs) : -EINVAL;
+	/* The module refuses legs that the table lacks. No test has more than four. */
+	for (uint32_t all = 0xf; r == -EINVAL && all > 1; all >>= 1)
+		r = kt_legs_push(kt, (struct kmod_legs){ all, .current = all, .retry = all });
+	return r;
 }
 
 const struct kmod_look *kt_legs_await(struct kt *kt, uint32_t failed, uint32_t joined)

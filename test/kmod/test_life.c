@@ -80,6 +80,23 @@ static void test_life(struct kt *kt, bool is_core)
 	OK(kt_pump(kt, CMIRROR_ASK_GONE, kt_bound_ms(2000)) && kt->is_gone, "%s: it is gone", what);
 }
 
+static void test_start_needs_states(struct kt *kt, bool is_core)
+{
+	const char *const resume[] = { "dmsetup", "resume", "kt", NULL };
+	const struct kmc_slot slot = { .slot = KT_SLOT };
+	pid_t pid;
+
+	OK(!kt_create(kt, is_core) && !kt_dmsetup(kt, "suspend", "kt", NULL), "a suspended mirror");
+	kt->holds_start = true;
+	kt_asked_reset(kt);
+	pid = kt_run(resume);
+	OK(kt_pump(kt, CMIRROR_ASK_RESUME, kt_limit_ms(5000)), "its resume asks");
+	IS_INT(kmc_start(kt->kmc, kt->luid, &slot, 1000, 0), -EINVAL, "no start without states");
+	OK(!kt_legs_retry(kt) && !kmc_start(kt->kmc, kt->luid, &slot, 1000, 0), "but with them");
+	kt->holds_start = false;
+	OK(!kt_wait(kt, pid, kt_limit_ms(5000)) && !kt_remove(kt), "the resume ends");
+}
+
 static void test_killed_waits(struct kt *kt)
 {
 	const char *const suspend[] = { "dmsetup", "suspend", "--noflush", "kt", NULL };
@@ -112,6 +129,8 @@ int main(void)
 	test_not_started(&kt);
 	test_life(&kt, false);
 	test_life(&kt, true);
+	test_start_needs_states(&kt, false);
+	test_start_needs_states(&kt, true);
 	test_killed_waits(&kt);
 	kt_unbind(&kt);
 	return tap_done();

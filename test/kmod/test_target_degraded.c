@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* The target with log format 2: legs A and B, each with a log copy, that fail and return. */
+/* Legs A and B that fail and return: each with a log copy, and then with a core log. */
 #include "test/kmod/kt.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #define MIRROR		"/dev/mapper/kt"
@@ -24,6 +25,8 @@ static const struct kmod_legs a_joining = { .written = BOTH, .current = B, .join
 					    .keep_marks = true };
 static const struct kmod_legs a_rebuilding = { .written = BOTH, .current = B };
 
+static bool is_core;
+
 static void states_set(struct kt *kt, struct kmod_legs legs)
 {
 	if (kt_legs_push(kt, legs))
@@ -40,7 +43,7 @@ static void restart(struct kt *kt, uint32_t sticky_ms)
 {
 	kt->legs = healthy;
 	kt->sticky_ms = sticky_ms;
-	IS_INT(kt_reload(kt, false), 0, "a new table");
+	IS_INT(kt_reload(kt, is_core), 0, "a new table");
 }
 
 static bool reports_failed(struct kt *kt, uint32_t legs)
@@ -61,8 +64,9 @@ static const struct kmod_look *look_after(struct kt *kt, int ms)
 
 static bool shows(struct kt *kt, const char *health, const char *state_of_a)
 {
-	return !kt_sh(kt, "dmsetup status kt | grep ' 1 %s 3 clustered-disk .* A$' && "
-		      "grep 'leg=0 .* state=%s ' /proc/cmirror", health, state_of_a);
+	return !kt_sh(kt, "dmsetup status kt | grep ' 1 %s %s$' && "
+		      "grep 'leg=0 .* state=%s ' /proc/cmirror", health,
+		      is_core ? "1 clustered-core" : "3 clustered-disk .* A", state_of_a);
 }
 
 static void legs_fill(uint32_t region)
@@ -209,24 +213,27 @@ static void test_write_fails(struct kt *kt)
 	hot = kt_look(kt)->stats.marks_hot;
 	OK(kt_write(kt, 5, 6) && legs_have(5, 'a', 6), "nor written");
 	OK(kt_look(kt)->stats.marks_hot > hot, "a write to an out-of-sync region is hot");
-	OK(kt_write(kt, 60, 1) && !kt_disk_mark(60), "its log copy is not written");
 	IS_INT(kt_sh(kt, "blkdiscard -f -o 320k -l 64k " MIRROR), 0, "a discard");
 	OK(legs_have(5, 'a', 6), "is ignored");
 	IS_INT(copy(kt, 5), 0, "nothing is copied");
 }
 
-static void test_return(struct kt *kt)
+static void test_log_copy_returns(struct kt *kt)
 {
-	pid_t pid;
-
+	OK(kt_write(kt, 60, 1) && !kt_disk_mark(60), "a failed leg's log copy is not written");
 	IS_INT(kt_cover_hold(kt, "LOG"), 0, "its log copy stands still");
 	states_set(kt, a_joining);
 	OK(!look_after(kt, SHORT_MS)->joined_legs, "the leg has not joined");
 	IS_INT(kt_cover_release(kt, "LOG"), 0, "the copy goes on");
 	OK(reports_joined(kt) && kt_disk_mark(60) == 1, "it has joined, with all dirty bits");
 	OK(shows(kt, "AA", "joining"), "status");
-
 	states_set(kt, a_failed);
+}
+
+static void test_return(struct kt *kt)
+{
+	pid_t pid;
+
 	IS_INT(kt_cover_hold(kt, "LEG1"), 0, "the current leg stands still");
 	pid = kt_write_start(60, 0x60);
 	IS_INT(kt_wait(kt, pid, 3 * SHORT_MS), -1, "with a write in flight");
@@ -588,6 +595,7 @@ static void test_ticks(struct kt *kt)
 	struct kmod_legs legs = healthy;
 
 	restart(kt, 300);
+	kt_asked_reset(kt);
 	legs.tick = kt_look(kt)->tick;
 	states_set(kt, legs);
 	OK(kt_put(17, 1), "a write while the daemon gives ticks");
@@ -608,6 +616,7 @@ static void test_barrier(struct kt *kt)
 	pid_t pid;
 
 	restart(kt, 600000);
+	kt_asked_reset(kt);
 	legs.barrier = 7;
 	states_set(kt, legs);
 	OK(kt_pump(kt, CMIRROR_ASK_BARRIER, LONG_MS) && kt->look.barrier == 7,
@@ -618,6 +627,7 @@ static void test_barrier(struct kt *kt)
 	legs.barrier = 8;
 	states_set(kt, legs);
 	IS_U64(look_after(kt, SHORT_MS)->barrier, 0, "the next waits for a flush in flight");
+	kt_asked_reset(kt);
 	IS_INT(kt_cover_hold(kt, "LEG0"), 0, "which ends");
 	OK(kt_pump(kt, CMIRROR_ASK_BARRIER, LONG_MS) && kt->look.barrier == 8, "it is passed");
 	IS_INT(kt_wait(kt, pid, LONG_MS), 0, "and the flush has succeeded");
@@ -698,6 +708,39 @@ static void test_scattered(struct kt *kt)
 	restart(kt, 0);
 }
 
+/* With a core log, these bits are the only record of what a leg has missed. */
+static void test_missed_regions(struct kt *kt)
+{
+	static const uint8_t missed[KT_REGIONS / 8] = { [2] = 0x06, [12] = 0x10 };
+
+	restart(kt, 100);
+	states_set(kt, a_failed);
+	OK(kt_put(17, 1) && kt_put(18, 1) && kt_put(100, 1), "writes while a leg is away");
+	IS_U64(look_after(kt, 1200)->mark_count, 3, "keep their marks");
+	kt->keeps_marks = true;
+	IS_INT(kt_reload(kt, is_core), 0, "a new table");
+	kt->keeps_marks = false;
+	OK(!memcmp(kt->left, missed, sizeof(missed)), "the daemon gets them at the suspend");
+	OK(look_after(kt, 1200)->mark_count == 3 && used_count(kt) == 3, "the table keeps them");
+	states_set(kt, healthy);
+	OK(marks_fall_to(kt, 0), "until the leg is current");
+}
+
+static void test_core_log(struct kt *kt)
+{
+	is_core = true;
+	restart(kt, 0);
+	test_bad_states(kt);
+	test_write_fails(kt);
+	test_return(kt);
+	test_flush_fails(kt);
+	test_no_leg(kt);
+	test_suspends(kt);
+	test_missed_regions(kt);
+	test_ticks(kt);
+	test_barrier(kt);
+}
+
 int main(void)
 {
 	static const char *const devices[] = { "LOG", "LOG1", "LEG0", "LEG1" };
@@ -713,6 +756,7 @@ int main(void)
 	test_bad_states(&kt);
 	test_mark_ahead(&kt);
 	test_write_fails(&kt);
+	test_log_copy_returns(&kt);
 	test_return(&kt);
 	test_log_copy_fails(&kt);
 	test_flush_fails(&kt);
@@ -736,6 +780,7 @@ int main(void)
 	test_ticks(&kt);
 	test_barrier(&kt);
 	test_clear_is_delayed(&kt);
+	test_core_log(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)
 		IS_INT(kt_uncover(&kt, devices[i]), 0, "%s is free", devices[i]);

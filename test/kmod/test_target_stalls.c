@@ -133,6 +133,9 @@ int main(void)
 	test_large_io(&kt);
 	IS_INT(kt_sh(&kt, "dmsetup message kt 0 copy_buffers 0"), 0, "only guards need a copy");
 	test_abandon(&kt);
+	kt.legs = healthy;
+	IS_INT(kt_reload(&kt, true), 0, "a core log");
+	test_abandon(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	kt_guards_remove(&kt, 0);
 	kt_guards_remove(&kt, 1);

@@ -7,6 +7,7 @@
 
 #define LOG	"cmirror-disk 3 LVM-kt $KT_LOG 128 "
 #define LOG2	"cmirror-disk 6 LVM-kt $KT_LOG 128 ids=a,b "
+#define CORE	"cmirror-core 5 LVM-kt 128 ids=a,b "
 #define LEGS	"2 $KT_LEG0 0 $KT_LEG1 0 "
 #define END	"1 handle_errors"
 
@@ -28,8 +29,11 @@ static const struct {
 	{ LOG "2 $KT_LEG0 0 $KT_LEG0 8 " END, "Legs overlap" },
 	{ LOG LEGS, "Features must be" },
 	{ LOG LEGS "2 handle_errors keep_log", "Features must be" },
-	{ LOG2 "images=2 gen=2 " LEGS END, "Log format 2 requires a disk log, images=" },
-	{ "cmirror-core 5 LVM-kt 128 images=2 ids=a,b logs=$LOG " LEGS END, "Log format 2 req" },
+	{ LOG2 "images=2 gen=2 " LEGS END, "Leg states require images=, ids= and logs=" },
+	{ CORE "images=2 gen=2 " LEGS END, "Leg states require" },
+	{ CORE "images=2 logs=$LOG,- " LEGS END, "logs= of a core log takes only a dash" },
+	{ CORE "images=2 logs=-,-,- " LEGS END, "logs= of a core log takes only a dash" },
+	{ CORE "images=3 logs=-,-,- " LEGS END, "images= differs" },
 	{ "cmirror-disk 7 LVM-kt $LOG 128 images=2 ids=a,b logs=$LOG layout=3,0,0 " LEGS END,
 	  "layout= is only for" },
 	{ LOG2 "images=9 logs=$LOG " LEGS END, "images= must be" },
@@ -77,8 +81,8 @@ static void test_printed_lines(struct kt *kt)
 	IS_INT(kt_sh(kt, "dmsetup status kt | grep -Ex \"0 16384 mirror 2 [0-9:]+ $LEG 128/128 "
 		     "1 AA 3 clustered-disk $LOG A\""), 0, "the status line");
 	IS_INT(kt_reload(kt, true), 0, "a core log");
-	IS_INT(kt_sh(kt, "dmsetup table kt | grep -Ex \"0 16384 mirror cmirror-core 2 LVM-kt 128 "
-		     "2 [0-9:]+ 0 $LEG 0 " END "\""), 0, "its table line");
+	IS_INT(kt_sh(kt, "dmsetup table kt | grep -Ex \"0 16384 mirror " KT_CORE_LOG
+		     " 2 [0-9:]+ 0 $LEG 0 " END "\""), 0, "its table line");
 	IS_INT(kt_sh(kt, "dmsetup status kt | grep ' 128/128 1 AA 1 clustered-core$'"), 0,
 	       "its status line");
 	kt_asked_reset(kt);
@@ -100,7 +104,7 @@ static void test_sync_count(struct kt *kt)
 	};
 	uint8_t bits[KT_REGIONS / 8];
 
-	IS_INT(kt_sh(kt, "dmsetup create kt --table \"0 16000 cmirror cmirror-core 2 LVM-kt 128 "
+	IS_INT(kt_sh(kt, "dmsetup create kt --table \"0 16000 cmirror " KT_CORE_LOG " "
 		     LEGS END "\""), 0, "a mirror of 125 regions");
 	IS_INT(kt_sync_count(), 125, "is in sync");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(step); i++) {
