@@ -146,6 +146,23 @@ static const char core_gone[] =
 	"count 2\n"
 	"> 2 reply GET_SYNC_COUNT 0 0\n";
 
+/* The same if the table has ended while its restarted cmirrord was joining. */
+static const char core_ends_in_join[] =
+	"core\n"
+	"nosync\n"
+	ACTIVE_2
+	"stop 2\n"
+	"start 2\n"
+	"orphans 2 1 ...\n"
+	"view 2 1 2 ...\n"
+	"flow ...\n"
+	JOIN(2)
+	"presuspend 2 ...\n"
+	"postsuspend 2 ...\n"
+	"flow ...\n"
+	"count 1\n"
+	"> 1 reply GET_SYNC_COUNT 0 0\n";
+
 /* ---- who exports ---- */
 
 /* What is out of sync cannot be told in time: the mark stays, and the classic area is poisoned. */
@@ -252,6 +269,7 @@ int main(void)
 	trace_play("so it is with the marks of the module", handed_back);
 	trace_play("a table that is gone has nothing under way", gone);
 	trace_play("of a core log the others hear that all is out of sync then", core_gone);
+	trace_play("also if it ends during the join", core_ends_in_join);
 	trace_play("nobody exports with a mark", marked);
 	trace_play("nobody exports without the lock", no_lock);
 	trace_play("who leaves alone signs off its slot", signed_off);

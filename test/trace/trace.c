@@ -256,6 +256,10 @@ static bool play_setting(struct trace *t, const struct line *l)
 		t->is_nosync = true;
 	else if (!strcmp(cmd, "legtraffic"))
 		t->shows_routine = true;
+	else if (!strcmp(cmd, "stale"))
+		trace_marks_set(t, (uint32_t)number(l, 1), (uint32_t)number(l, 2));
+	else if (!strcmp(cmd, "noclvmd"))
+		t->has_no_clvmd = true;
 	else if (!strcmp(cmd, "otherlegs"))
 		t->legs_hash++;
 	else if (!strcmp(cmd, "plain"))

@@ -63,16 +63,23 @@
  * LEGS is a mask, in which 1 is leg A and 2 is leg B. Tables have a single log, with the mask 4.
  * After "mirrored", A and B each have a log copy instead, and after "core" there is no log.
  * After "logapart", B is only a log copy, and the second data leg has the mask 4 and no log.
+ * "core3" has a third data leg. In "move", B is the temporary leg of a linear LV.
  *
  * The harness completes the routine traffic of the leg states after each command, and it does not
  * come out: leg records, witness files, the module's dirty bits, LEG_ACK, LEG_COMMIT and TICK.
+ * It also answers a core log's question for the stale marks as clvmd does.
  *
  *	legtraffic		from now on that traffic is pending like any other
+ *	stale LEGS [OFFLINE]	LVM's metadata has these marks
+ *	noclvmd			from now on only the script answers the question for them
+ *	asks N			does N have that question?
+ *	marked N LEGS		the answer to the one that "asks N" has seen last
  *	cut N LEGS		N's requests to these log copies fail
  *	error lag reach offline online N LEGS	the events of these names
  *	reach N LEGS COMPARE	and these need a comparison
  *	compared N FROM TO	regions of leg B, of which the first differs
- *	pin N [1 [FORCE]]	with 1, all witnesses answer; later tables get the layout given
+ *	pin N [1|2 [FORCE]]	with 1, all witnesses answer, and with 2, they are waived; later
+ *				tables get the layout given
  *	hold N			a pin without a layout, as before a suspend
  *	witnessed N		its witness file is written
  *	pinned N | states N	the result of the pin; the legs according to N

@@ -61,6 +61,7 @@ struct trace_node {
 	struct leg_record witness;
 	bool is_witnessing, is_fetching;
 	uint32_t pv_in_read;
+	uint64_t marks_ask;		/* the question that its clvmd has seen last */
 	bool tells_notices, poses;
 };
 
@@ -73,7 +74,8 @@ struct trace {
 	uint64_t region_count;
 	const struct leg_set *legs;	/* of tables from now on */
 	uint64_t legs_hash;
-	bool is_nosync, shows_pushes, shows_routine;
+	bool is_nosync, shows_pushes, shows_routine, has_no_clvmd;
+	uint32_t stale, offline;	/* the marks in LVM's metadata */
 	uint32_t writes_until_cut;	/* plus one; 0 = no power cut is planned */
 	uint32_t short_regions;		/* of a claim; 0 = as cmirrord has it */
 	struct disk_geom geom;
@@ -138,6 +140,12 @@ bool trace_legs_select(struct trace *t, const char *name);
 void trace_legs_table(const struct trace_node *n, struct kabi_ctr *ctr);
 bool trace_legs_complete(struct trace_node *n);
 bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint32_t second);
+
+/* ---- trace_marks.c ---- */
+
+void trace_marks_set(struct trace *t, uint32_t stale, uint32_t offline);
+bool trace_marks_complete(struct trace_node *n);
+bool trace_marks_play(struct trace_node *n, const char *cmd, uint32_t legs);
 
 /* ---- trace_routine.c ---- */
 

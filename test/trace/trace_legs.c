@@ -15,6 +15,8 @@ bool trace_legs_select(struct trace *t, const char *name)
 		{ "mirrored", { .count = 2, .images = 3, .logs = 3, .id = { 10, 11 } } },
 		{ "logapart", { .count = 3, .images = 5, .logs = 3, .id = { 10, 11, 12 } } },
 		{ "core", { .count = 2, .images = 3, .id = { 10, 11 } } },
+		{ "core3", { .count = 3, .images = 7, .id = { 10, 11, 12 } } },
+		{ "move", { .count = 2, .images = 3, .id = { 10, LEG_ID_TEMPORARY } } },
 	};
 
 	for (uint32_t i = 0; i < CM_ARRAY_COUNT(shapes); i++) {
@@ -59,8 +61,10 @@ static void pv_read_complete(struct trace_node *n)
 
 bool trace_legs_complete(struct trace_node *n)
 {
-	if (!n->is_started || (!n->is_witnessing && !n->is_fetching && !n->pv_in_read))
+	if (!n->is_started)
 		return false;
+	if (!n->is_witnessing && !n->is_fetching && !n->pv_in_read)
+		return trace_marks_complete(n);
 	if (n->pv_in_read) {
 		pv_read_complete(n);
 		return true;
@@ -80,10 +84,11 @@ bool trace_legs_complete(struct trace_node *n)
 static void pin(struct trace_node *n, uint32_t witnesses, uint32_t force)
 {
 	struct cml_pin request = { .client = WIRE_CLIENT_CONNECTOR, .wants_layout = true,
-				   .missing = n->cut, .force = force,
-				   .witnesses.is_complete = witnesses };
+				   .missing = n->cut, .force = force, .marked = n->t->stale,
+				   .witnesses.is_complete = witnesses == 1,
+				   .waives_witnesses = witnesses == 2 };
 
-	for (uint32_t i = 1; witnesses && i <= TRACE_NODES; i++)
+	for (uint32_t i = 1; witnesses == 1 && i <= TRACE_NODES; i++)
 		leg_witnesses_add(&request.witnesses, n->t->legs, &n->t->node[i].witness);
 	step(n, (struct cmn_event){ .type = CMN_EV_PIN, .pin = &request });
 }
@@ -111,6 +116,8 @@ static void states_show(struct trace_node *n)
 	cml_legs_status(n->log, &status);
 	trace_out(n->t, "%s %s", leg_condition_name(leg_condition(&status.states, 0)),
 		  leg_condition_name(leg_condition(&status.states, 1)));
+	if (status.set.images == 7)
+		trace_out(n->t, " %s", leg_condition_name(leg_condition(&status.states, 2)));
 	if (status.missed[0] + status.missed[1])
 		trace_out(n->t, ", missed %u", (unsigned int)(status.missed[0] + status.missed[1]));
 	if (status.waits_for)
@@ -229,6 +236,6 @@ bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint
 		trace_out(t, "%s\n", memcmp(t->dev, t->second_dev, sizeof(t->dev)) ? "differ" :
 										       "equal");
 	else
-		return false;
+		return trace_marks_play(n, cmd, first);
 	return true;
 }

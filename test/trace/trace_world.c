@@ -344,6 +344,7 @@ void trace_start(struct trace_node *n, uint8_t boot, uint8_t machine)
 	n->dio_count = n->flush_count = 0;
 	n->has_hung = n->is_witnessing = n->is_fetching = false;
 	n->pv_in_read = 0;
+	n->marks_ask = 0;
 	n->own_asked = false;
 	n->proofs = 0;
 	n->members = 0;
@@ -420,8 +421,7 @@ void trace_table(struct trace_node *n, struct kabi_ctr *ctr)
 		 (unsigned long long)n->t->region_count * 16,
 		 n->t->legs->logs ? "disk 253:2" : "core", n->t->is_nosync ? " nosync" : "");
 	CM_ASSERT(!kabi_ctr_parse(line, ctr, &err));
-	if (n->t->legs->logs)
-		trace_legs_table(n, ctr);
+	trace_legs_table(n, ctr);
 	if (!n->log)
 		log_open(n, ctr);
 }
