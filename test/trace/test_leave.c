@@ -157,6 +157,7 @@ static const char core_ends_in_join[] =
 	"view 2 1 2 ...\n"
 	"flow ...\n"
 	JOIN(2)
+	"orphans 2 0 ...\n"
 	"presuspend 2 ...\n"
 	"postsuspend 2 ...\n"
 	"flow ...\n"
