@@ -137,14 +137,14 @@ static int connect_to(struct cm_errmsg *err)
 	return r;
 }
 
-static int ask(const char *request, const char *mode, const char *opts,
-	       const struct lvmlockd_lv *lv, struct lvmlockd_reply *reply, struct cm_errmsg *err)
+static int ask(const char *request, const struct lvmlockd_lv *lv, struct lvmlockd_reply *reply,
+	       struct cm_errmsg *err)
 {
 	int r, fd = connect_to(err);
 
 	if (fd < 0)
 		return fd;
-	r = ask_on(fd, request, mode, opts, lv, reply, err);
+	r = ask_on(fd, request, NULL, NULL, lv, reply, err);
 	(void)close(fd);
 	return r;
 }
@@ -179,10 +179,53 @@ static int result_text(const struct lvmlockd_lv *lv, long result, struct cm_errm
 	}
 }
 
+static bool has_reply_within_second(int fd)
+{
+	return poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, 1000) > 0;
+}
+
+static bool is_recovering(const char *vg_name)
+{
+	char dir[PATH_MAX];
+
+	(void)snprintf(dir, sizeof(dir), "/sys/kernel/dlm/lvm_%s", vg_name);
+	return dlm_is_recovering(dir);
+}
+
+/* If a node fails meanwhile, the DLM grants nothing until that node is fenced. */
+static int grant_await(int fd, const char *vg_name, struct cm_errmsg *err)
+{
+	uint64_t due_ms = cm_clock_ms() + LVMLOCKD_TIMEOUT_S * 1000ull;
+	uint64_t last_ms = cm_clock_ms() + LVMLOCKD_RECOVERY_S * 1000ull;
+
+	while (!has_reply_within_second(fd)) {
+		if (is_recovering(vg_name))
+			due_ms = last_ms;
+		if (cm_clock_ms() >= due_ms)
+			return protocol_error(err, -ETIMEDOUT);
+	}
+	return 0;
+}
+
+static int lock_ask(const struct lvmlockd_lv *lv, enum lvmlockd_mode mode,
+		    struct lvmlockd_reply *reply, struct cm_errmsg *err)
+{
+	int r, fd = connect_to(err);
+
+	if (fd < 0)
+		return fd;
+	r = request_send(fd, "lock_lv", mode_word[mode], "persistent", lv, err);
+	if (!r && mode != LVMLOCKD_UN)
+		r = grant_await(fd, lv->vg_name, err);
+	r = r ?: reply_read(fd, reply, err);
+	(void)close(fd);
+	return r;
+}
+
 int lvmlockd_lock_lv(const struct lvmlockd_lv *lv, enum lvmlockd_mode mode, struct cm_errmsg *err)
 {
 	struct lvmlockd_reply reply;
-	int r = ask("lock_lv", mode_word[mode], "persistent", lv, &reply, err);
+	int r = lock_ask(lv, mode, &reply, err);
 
 	if (r)
 		return r;
@@ -297,12 +340,10 @@ static bool is_overdue(const char *vg_name, uint64_t since_ms, unsigned int wait
 static int vg_reply_await(int fd, const char *vg_name, unsigned int wait_s, struct cm_errmsg *err)
 {
 	uint64_t asked_ms = cm_clock_ms();
-	char dir[PATH_MAX];
 
-	(void)snprintf(dir, sizeof(dir), "/sys/kernel/dlm/lvm_%s", vg_name);
-	while (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, 1000) <= 0)
+	while (!has_reply_within_second(fd))
 		if (is_overdue(vg_name, asked_ms, LVMLOCKD_TIMEOUT_S) &&
-		    (is_overdue(vg_name, asked_ms, wait_s) || dlm_is_recovering(dir)))
+		    (is_overdue(vg_name, asked_ms, wait_s) || is_recovering(vg_name)))
 			return protocol_error(err, -ETIMEDOUT);
 	return 0;
 }
@@ -349,7 +390,7 @@ int lvmlockd_vg_started(const char *vg_name, bool *is_started, struct cm_errmsg 
 {
 	struct lvmlockd_lv lv = { .vg_name = vg_name, .lv_name = "" };
 	struct lvmlockd_reply reply;
-	int r = ask("query_lock_vg", NULL, NULL, &lv, &reply, err);
+	int r = ask("query_lock_vg", &lv, &reply, err);
 
 	if (r)
 		return r;
@@ -360,7 +401,7 @@ int lvmlockd_vg_started(const char *vg_name, bool *is_started, struct cm_errmsg 
 int lvmlockd_vg_start(const struct lvmlockd_lv *vg, struct cm_errmsg *err)
 {
 	struct lvmlockd_reply reply;
-	int r = ask("start_vg", NULL, NULL, vg, &reply, err);
+	int r = ask("start_vg", vg, &reply, err);
 
 	if (r || reply.op_result == -EEXIST)
 		return r;
@@ -368,5 +409,5 @@ int lvmlockd_vg_start(const struct lvmlockd_lv *vg, struct cm_errmsg *err)
 		cm_err_set(err, "lvmlockd reports error %ld", reply.op_result);
 		return -EIO;
 	}
-	return ask("start_wait", NULL, NULL, vg, &reply, err);
+	return ask("start_wait", vg, &reply, err);
 }

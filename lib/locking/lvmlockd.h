@@ -18,6 +18,7 @@
 #define LVMLOCKD_SOCKET                                                                            \
 	"/run/lvm/lvmlockd.socket" /* or what LVM_LVMLOCKD_SOCKET says, as for lvm */
 #define LVMLOCKD_TIMEOUT_S	30
+#define LVMLOCKD_RECOVERY_S	80	/* for an LV lock, while a failed node awaits fencing */
 #define LVMLOCKD_MSG_MAX	4096u
 #define LVMLOCKD_END		"\n##\n"
 
