@@ -20,8 +20,8 @@
  * is current, but not to be believed.
  *
  * If neither copy is left nobody knows who runs. Each node that may is given a slot, so that
- * nothing is copied before it is dead or back; a node without a daemon that has not been seen since
- * this process started is beyond that (doc/internals/invariants.md, G4).
+ * nothing is copied before it is dead or back; a node without a daemon that the cluster provider
+ * does not name is beyond that (doc/internals/invariants.md, G2).
  */
 #include "lib/core/cml_int.h"
 
@@ -233,31 +233,47 @@ bool cml_slot_is_guess(const struct disk_slot *slot)
 }
 
 /* A boot id that is not known is nobody's: only the node's lock, held by it or by us, proves. */
-static void slot_guess(struct cml *log, struct disk_slot *slot, const struct cmn_peer *peer)
+static void slot_guess(struct cml *log, uint32_t nodeid, const struct cmn_peer *peer)
 {
 	static const uint8_t zero[16];
+	struct disk_slot *slot = NULL;
 
-	slot->state = DISK_SLOT_RUNNING;
-	slot->nodeid = peer->nodeid;
-	memcpy(slot->machine_id, peer->hello.machine_id, 16);
-	memcpy(slot->boot_id, peer->hello.boot_id, 16);
+	/* The last slot stays free for this node. */
+	for (uint32_t i = DISK_SLOTS_MAX - 1; i--;) {
+		if (log->slots[i].state != DISK_SLOT_RUNNING)
+			slot = &log->slots[i];
+		else if (log->slots[i].nodeid == nodeid)
+			return;
+	}
+	if (!slot)
+		return;
+	*slot = (struct disk_slot){ .state = DISK_SLOT_RUNNING, .nodeid = nodeid };
+	if (peer) {
+		memcpy(slot->machine_id, peer->hello.machine_id, 16);
+		memcpy(slot->boot_id, peer->hello.boot_id, 16);
+	}
 	if (!memcmp(slot->boot_id, zero, 16))
 		memset(slot->boot_id, 0xff, 16);
-	cmn_journal(log->cmn, log, CMN_LG_WARN, "node %u may be running this log", peer->nodeid);
+	cmn_journal(log->cmn, log, CMN_LG_WARN, "node %u may be running this log", nodeid);
 }
 
-/* Who may be running: daemons that are away, and those whose kernel runs more than they know. */
-static void slots_guess(struct cml *log)
+void cml_slots_guess(struct cml *log)
 {
-	uint32_t i, n = 0;
+	const struct cmn *cmn = log->cmn;
 
-	for (i = 0; i < CMN_NODES_MAX && n + 1 < DISK_SLOTS_MAX; i++) {
-		const struct cmn_peer *peer = &log->cmn->peer[i];
+	for (const struct cmn_peer *peer = cmn->peer; peer < cmn->peer + CMN_NODES_MAX; peer++) {
+		const struct cml_mem *mem = cml_mem_find_c(log, peer->nodeid);
 
-		if (peer->is_used && peer->nodeid != log->cmn->cfg.nodeid &&
-		    (!peer->in_view || peer->hello.has_orphans))
-			slot_guess(log, &log->slots[n++], peer);
+		if (!peer->is_used || peer->nodeid == cmn->cfg.nodeid)
+			continue;
+		/* Every start of a core log comes here, and a node may just be switched off. */
+		if (peer->in_view ? peer->hello.has_orphans || (mem && mem->is_replay) :
+				    !log->cfg.is_core)
+			slot_guess(log, peer->nodeid, peer);
 	}
+	for (uint32_t i = 0; i < CMN_NODES_MAX; i++)
+		if (cmn->proxy.idle[i])
+			slot_guess(log, cmn->proxy.idle[i], NULL);
 }
 
 static enum cml_open_step take_new(struct cml *log, const struct disk_sb *former, const char *why)
@@ -293,7 +309,7 @@ static enum cml_open_step take_new(struct cml *log, const struct disk_sb *former
 	for (i = 0; former && i < log->geom.slot_count; i++)
 		log->slots[i] = former->slot[i];
 	if (!former && !is_new)
-		slots_guess(log);
+		cml_slots_guess(log);
 	return CML_OPEN_WRITE_OOS;
 }
 

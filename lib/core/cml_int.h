@@ -795,7 +795,9 @@ void cml_sb_write(struct cml *log, struct cml_io *io, uint32_t state);
 enum cml_open_step cml_decide(struct cml *log);
 /* Returns NONE or STUCK likewise. @why is static. */
 enum cml_open_step cml_give_up(struct cml *log, enum leg_refusal refusal, const char *why);
-/* Made up by cml_decide() for a node of which nothing is known, not even its boot id. */
+/* Gives a slot to each node whose kernel may run the log without its cmirrord having joined. */
+void cml_slots_guess(struct cml *log);
+/* Made up by cml_slots_guess() for a node of which nothing is known, not even its boot id. */
 bool cml_slot_is_guess(const struct disk_slot *slot);
 void cml_open_start(struct cml *log);
 void cml_open_read(struct cml *log); /* once the leg states are chosen */

@@ -291,15 +291,20 @@ static bool slot_prepare(struct cml *log)
 	return true;
 }
 
+/* A table that runs was told more than anybody knows now (hazard L25). */
+static bool is_core_unknown(const struct cml *log)
+{
+	return !cml_is_sync_said(log) || cml_is_replayed(log) || log->unswept_failed ||
+	       log->left_core_oos;
+}
+
 void cml_open_read(struct cml *log)
 {
 	if (!log->cfg.is_core) {
 		step_set(log, CML_OPEN_READ_SB);
 		return;
 	}
-	/* A table that runs was told more than anybody knows now (hazard L25). */
-	cml_oos_fill(log, !cml_is_sync_said(log) || cml_is_replayed(log) || log->unswept_failed ||
-				  log->left_core_oos);
+	cml_oos_fill(log, is_core_unknown(log));
 	log->epoch = 1;
 	cml_state_set(log, CML_ST_OPENING, "waits for the cluster");
 	step_set(log, CML_OPEN_SLOT);
@@ -342,6 +347,10 @@ void cml_open_pump(struct cml *log)
 
 	if (open->step == CML_OPEN_OWN)
 		own_pump(log);
+	/* No superblock names the kernels that may run a core log. */
+	if (log->cfg.is_core && log->owns_oos && open->step != CML_OPEN_ANNOUNCE &&
+	    is_core_unknown(log))
+		cml_slots_guess(log);
 	if (cml_has_legs(log) && !legs_split_holds_open(log))
 		legs_open_pump(log);
 	if (open->step == CML_OPEN_SLOT && log->cfg.is_core) {	/* it has no superblock */
