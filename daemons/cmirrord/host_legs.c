@@ -279,7 +279,7 @@ static int request_start(struct host *host, const struct ctl_req *req, struct le
 	int r = log_check(mlog, request, err);
 	struct leg_domains domains;
 	struct cml_pin pin;
-	uint64_t offline;
+	uint64_t offline, missing;
 
 	if (r)
 		return r;
@@ -291,6 +291,7 @@ static int request_start(struct host *host, const struct ctl_req *req, struct le
 	}
 	if (optional_get(req, "compare", mlog->ctr.legs.set.images, &ev.id, err) ||
 	    optional_get(req, "offline", mlog->ctr.legs.set.images, &offline, err) ||
+	    optional_get(req, "missing", leg_set_all(&mlog->ctr.legs.set), &missing, err) ||
 	    optional_get(req, "drained", UINT64_MAX, &ev.drained_epoch, err))
 		return -EINVAL;
 	if (ev.type == CMN_EV_LEGS_MARKED && ctl_req_get_u64(req, "ask", UINT64_MAX, &ev.id, err))
@@ -309,6 +310,7 @@ static int request_start(struct host *host, const struct ctl_req *req, struct le
 		ev.domains = &domains;
 	}
 	ev.offline = (uint32_t)offline;
+	ev.missing = (uint32_t)missing;
 	ev.log = mlog->cml;
 	if (request->verb->wait == WAIT_COMMIT)
 		change_send(host, request);

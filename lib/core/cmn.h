@@ -261,7 +261,8 @@ enum cmn_ev_type {
 	CMN_EV_LEG_COMPARED,
 	/* LVM's metadata marks @legs as stale. It was read under the VG lock, after the question
 	 * @id had appeared in cml_legs_status(). Marks that do not suffice leave it open. At a
-	 * start, those of @legs that are in @offline do not return by themselves. */
+	 * start, those of @legs that are in @offline do not return by themselves, and @missing has
+	 * the legs with a PV that this reading did not see. */
 	CMN_EV_LEGS_MARKED,
 	/* @legs, when cml_may_offline() or cml_may_online() has just returned 0. A new view can
 	 * cancel it: watch cml_legs_status(), and ask again. */
@@ -302,7 +303,7 @@ struct cmn_event {
 	enum wire_throttle_kind throttle;
 	uint32_t legs; /* a mask */
 	uint64_t drained_epoch;
-	uint32_t offline;
+	uint32_t offline, missing;
 	const struct legs_comparison *comparison;
 	const struct cml_pin *pin;
 	const struct witness_summary *summary;

@@ -84,6 +84,7 @@ static void changed(struct cml *log, const struct leg_states *old, const struct 
 	uint32_t lost = old->live & ~run->states.live, back = run->states.live & ~old->live;
 
 	run->is_committed = run->tick.is_only_change = run->tick.allows_claims = false;
+	run->changed_ms = log->cmn->now_ms;
 	log->legs.copied.new_lo = log->legs.copied.new_hi = 0;
 	legs_barrier_begin(log);
 	if (msg->u.leg_change.op == WIRE_LEG_TICK)

@@ -34,14 +34,19 @@ static bool is_acknowledged(const struct cml *log)
 	return false;
 }
 
+/* No start can do without the only log, which has the record, or without the only real leg. */
+static bool needs_witnesses(const struct leg_set *set)
+{
+	return legs_are_several(set->logs ?: leg_set_real(set));
+}
+
 bool legs_delegate(struct cml *log)
 {
 	struct legs_delegation *delegation = &log->legs.delegation;
 	struct witness_summary summary;
 
-	/* No start can do without the only log, which has the record. */
 	if (!delegation->is_needed || delegation->is_done || !legs_is_removing(log) ||
-	    !legs_are_several(log->legs.set.logs) || is_acknowledged(log))
+	    !needs_witnesses(&log->legs.set) || is_acknowledged(log))
 		return true;
 	if (log->cmn->now_ms >= delegation->retry_ms) {
 		delegation->retry_ms = log->cmn->now_ms + RETRY_MS;

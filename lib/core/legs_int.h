@@ -97,7 +97,7 @@ struct legs_marks {
 	uint64_t ask;		/* 0 = none */
 	uint64_t gen;		/* in which it was asked; 0 = before the start */
 	bool is_answered;
-	uint32_t legs, offline;
+	uint32_t legs, offline, missing;
 };
 
 struct legs_return {
@@ -153,6 +153,7 @@ struct legs_run {
 	bool has_unknown_copies;	/* kernels may copy ranges that no member knows */
 	bool are_equal;			/* the current legs, also in out-of-sync regions */
 
+	uint64_t changed_ms;	/* when this generation began */
 	uint32_t skipped;	/* copies that our own record names as failed */
 	uint32_t unwritable;	/* while we open the log */
 	struct legs_member member;
@@ -384,6 +385,8 @@ void legs_check_done(struct cml *log, const struct cml_io *io, int result);
 /* ---- legs_marks.c ---- */
 /* Asks once in each generation. Returns whether legs_run.marks has the answer. */
 bool legs_marks_await(struct cml *log);
+/* The coordinator has had its time, and may be unable to reach the metadata. */
+bool legs_marks_are_overdue(const struct cml *log);
 uint64_t legs_marks_question(const struct cml *log);	/* 0 = none is open */
 void legs_marks_answer(struct cml *log, const struct cmn_event *ev);
 

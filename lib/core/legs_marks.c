@@ -10,6 +10,8 @@
 
 #include <sys/param.h>
 
+#define OVERDUE_MS 5000u
+
 static bool is_asked(const struct cml *log)
 {
 	const struct legs_marks *marks = &log->legs.run.marks;
@@ -26,6 +28,13 @@ bool legs_marks_await(struct cml *log)
 							   .gen = legs_states(log)->gen };
 	}
 	return log->legs.run.marks.is_answered;
+}
+
+bool legs_marks_are_overdue(const struct cml *log)
+{
+	return log->cfg.is_core && legs_is_removing(log) && cml_is_whole(log) &&
+	       cmn_can_serve(log->cmn) && log->leave.step != CML_LEAVE_SENT &&
+	       log->cmn->now_ms >= log->legs.run.changed_ms + OVERDUE_MS;
 }
 
 uint64_t legs_marks_question(const struct cml *log)
@@ -46,5 +55,6 @@ void legs_marks_answer(struct cml *log, const struct cmn_event *ev)
 		return;
 	marks->legs = ev->legs;
 	marks->offline = ev->offline & ev->legs;
+	marks->missing = ev->missing;
 	marks->is_answered = !states->gen || legs_marks_suffice(&log->legs.set, states, ev->legs);
 }

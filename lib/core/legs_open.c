@@ -78,6 +78,7 @@ static void survey_finish(struct cml *log)
 	if (log->cfg.is_core) {
 		survey->marked = legs->run.marks.legs;
 		survey->offline = legs->run.marks.offline;
+		survey->missing |= legs->run.marks.missing;
 	}
 	if (has_several_legs_in_core(log) && (legs->has_run || cml_is_replayed(log)))
 		legs_survey_add(survey, &legs->set, 0, &legs->witness);
@@ -108,6 +109,8 @@ static void survey_pump(struct cml *log)
 		return;
 	if (has_several_legs_in_core(log) && !legs_marks_await(log)) {
 		cml_state_set(log, CML_ST_OPENING, "waits for clvmd to read the stale marks");
+		if (!cml_is_resuming(log))	/* no answer will come, and others need the lock */
+			log->open.step = CML_OPEN_STUCK;
 		return;
 	}
 	*next = 0;
@@ -198,7 +201,7 @@ static struct legs_log_facts facts_gather(const struct cml *log)
 
 static void first_generation(struct cml *log)
 {
-	bool may_be_copying = log->cfg.is_core ? cml_is_replayed(log) : has_running_slot(log);
+	bool may_be_copying = has_running_slot(log) || (log->cfg.is_core && cml_is_replayed(log));
 	struct legs_log_facts facts = facts_gather(log);
 	struct cml_legs *legs = &log->legs;
 	enum leg_refusal refusal = legs_first_generation(&legs->set, &facts, &legs->open.choice);

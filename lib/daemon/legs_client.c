@@ -144,12 +144,12 @@ int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, uint32
 }
 
 int legs_ctl_marked(const char *path, const char *uuid, uint64_t ask, uint32_t legs,
-		    uint32_t offline, struct cm_errmsg *err)
+		    uint32_t offline, uint32_t missing, struct cm_errmsg *err)
 {
 	char verb[80];
 
-	(void)snprintf(verb, sizeof(verb), "legs-marked ask=%llu offline=%u",
-		       (unsigned long long)ask, offline);
+	(void)snprintf(verb, sizeof(verb), "legs-marked ask=%llu offline=%u missing=%u",
+		       (unsigned long long)ask, offline, missing);
 	return call_with_legs(path, verb, uuid, legs, 0, err);
 }
 

@@ -8,7 +8,7 @@
  *	unpin uuid= [timeout_ms=]
  *	legs-failed uuid= legs=
  *	legs-reachable uuid= legs= [compare=] [drained=EPOCH]
- *	legs-marked uuid= legs= ask=NUMBER [offline=]
+ *	legs-marked uuid= legs= ask=NUMBER [offline=] [missing=]
  *	leg-compared uuid= leg= from= to= [region_size_sect= regions=NUMBER,...]
  *	legs-offline uuid= legs= timeout_ms=
  *	legs-online uuid= legs= timeout_ms=
@@ -98,7 +98,7 @@ int legs_ctl_reachable(const char *path, const char *uuid, uint32_t legs, uint32
 		       uint64_t drained_epoch, struct cm_errmsg *err) CM_MUST_CHECK;
 /* CMN_EV_LEGS_MARKED, the answer to status.marks_ask. */
 int legs_ctl_marked(const char *path, const char *uuid, uint64_t ask, uint32_t legs,
-		    uint32_t offline, struct cm_errmsg *err) CM_MUST_CHECK;
+		    uint32_t offline, uint32_t missing, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #define LEGS_DIFFERENCES_MAX 512u
 

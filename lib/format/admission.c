@@ -257,13 +257,16 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 	return witnesses_require(survey, choice);
 }
 
-/* Whether the newest of the witnessed generations lacked leg @nr. */
-static bool was_stale_last(const struct leg_witnesses *witnesses, uint32_t nr)
+/*
+ * Whether leg @nr was stale after generation @gen, and may still be. Only the clock orders the
+ * generations of a core log's runs, so a witness of another stale leg must be far ahead to count.
+ */
+static bool was_stale_last(const struct leg_witnesses *witnesses, uint32_t nr, uint64_t gen)
 {
 	for (uint32_t other = 0; other < LEGS_MAX; other++)
-		if (witnesses->stale_gen[other] > witnesses->stale_gen[nr])
+		if (witnesses->stale_gen[other] > witnesses->stale_gen[nr] + UNSEEN_GENS)
 			return false;
-	return witnesses->stale_gen[nr];
+	return witnesses->stale_gen[nr] > gen;
 }
 
 /*
@@ -275,22 +278,25 @@ static enum leg_refusal choose_by_marks(const struct leg_set *set, const struct 
 {
 	bool knows_past = survey->record[0].current & ~survey->marked;
 	struct leg_states *states = &choice->states;
+	uint32_t unseen;
 
 	take_newest(set, survey, knows_past ? leg_bit(0) : 0, choice);
+	unseen = survey->missing & leg_set_real(set) & states->live;
 	states->committed = set->images;
 	states->current &= ~survey->marked;
 	states->offline = states->diverged;
 	choice->offline = survey->offline;
 	choice->lost |= survey->marked;
+	/* A leg before the source needs a mark, or the next start would take it as current. */
+	choice->lost |= set->images & (leg_bit(leg_next(states->current, 0)) - 1);
+	/* The marks may be old, because only the missing leg's disk has the newest metadata. */
+	for_each_leg(nr, unseen ? states->current : 0)
+		if (was_stale_last(&survey->witnesses, nr, states->gen))
+			choice->lost |= leg_bit(nr);
 	choice->restored = choice->lost | (set->images & ~states->live);
 	if (!(states->current & ~choice->lost))
 		return LEG_REFUSAL_STALE;
-	if (knows_past || !(survey->missing & leg_set_real(set)))
-		return LEG_REFUSAL_NONE;
-	/* The marks may be old, because only the missing leg's disk has the newest metadata. */
-	if (was_stale_last(&survey->witnesses, leg_next(states->current, 0)))
-		return LEG_REFUSAL_STALE;
-	if (survey->witnesses.is_complete)
+	if (!unseen || survey->witnesses.is_complete)
 		return LEG_REFUSAL_NONE;
 	choice->diverged = missing_unrecorded(set, survey);
 	return survey->waives_witnesses ? LEG_REFUSAL_NONE : LEG_REFUSAL_NO_WITNESS;
@@ -346,6 +352,9 @@ static enum leg_refusal admit_start(const struct leg_set *set, const struct legs
 		if (choice->used_gen < survey->witnesses.min_gen[nr])
 			choice->used_gen = survey->witnesses.min_gen[nr];
 	}
+	/* No later start could follow a core log that has skipped ahead of the clock. */
+	if (!set->logs)
+		return refusal;
 	/* All copies went back, and other nodes may have run for longer than this witness. */
 	if (!choice->lost && choice->states.gen && choice->used_gen > choice->states.gen)
 		choice->used_gen += UNSEEN_GENS;

@@ -178,7 +178,7 @@ static const char witness_objects[] = OLD_METADATA DO("pin 1 1") IS("pinned 1", 
 static const char witness_of_older_failure[] =
 	IN_SYNC(core) START_2 TARGET(1) DO("ksays 1 1") "ctr 2 ...\n" DO("pin 2") DO("dtr 2")
 	DO("wait 2000") DO("reach 1 1") DO("ksays 1 0 1") DO("ksays 1 2")
-	POWER_CUT(2, 2) DO("pin 1 1") LAYOUT(1, 0);
+	POWER_CUT(2, 2) DO("pin 1 1") IS("pinned 1", "refused: stale");
 
 static const char forced[] = OLD_METADATA DO("pin 1 1 1") LAYOUT(1, 0);
 
@@ -191,7 +191,8 @@ static const char forced_marked_leg[] =
 static const char kept_active[] = CHANGE DO("pin 1") STATES("current current");
 
 static const char kept_active_without_first[] =
-	CHANGE "cut 1 1\n" DO("pin 1") LAYOUT(2, 1) STATES("failed current, missed 16");
+	CHANGE "cut 1 1\n" DO("pin 1") IS("pinned 1", "refused: no witness")
+	DO("pin 1 1") LAYOUT(2, 1) STATES("failed current, missed 16");
 
 /* ---- dirty bits in memory ---- */
 
@@ -258,11 +259,11 @@ static void starts(void)
 	trace_play("a start without another leg needs the witnesses", needs_witnesses);
 	trace_play("or their waiver", waived);
 	trace_play("a witness overrules old metadata", witness_objects);
-	trace_play("unless another leg was stale last", witness_of_older_failure);
+	trace_play("even if another leg was stale shortly after", witness_of_older_failure);
 	trace_play("force overrules the witness", forced);
 	trace_play("and the marks", forced_marked_leg);
 	trace_play("current legs stay current through an online change", kept_active);
-	trace_play("which survives the first leg, without witnesses", kept_active_without_first);
+	trace_play("which survives the first leg, with the witnesses", kept_active_without_first);
 }
 
 static void dirty_bits(void)

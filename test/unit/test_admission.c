@@ -171,9 +171,65 @@ static void test_clocks(void)
 	   "a change by a clock that was ahead does not look later than the next one");
 }
 
+#define NOW_S 50000u
+#define KEPT(live_legs, current_legs) \
+	.record[0] = { .gen = 7, .live = (live_legs), .current = (current_legs) }, .known[0] = 3
+
+static const struct {
+	const char *name;
+	struct legs_survey survey;
+	int current;	/* or minus the refusal */
+	uint32_t live;
+} core_starts[] = {
+	{ "trusts only its first leg", { .marked = 0 }, 1, 3 },
+	{ "or the first without a mark", { .marked = 1 }, 2, 2 },
+	{ "which must be visible", { .missing = 1, HEARD }, STALE, 0 },
+	{ "needs the witnesses without another leg", { .missing = 2 }, NO_WITNESS, 0 },
+	{ "even if that is marked", { .missing = 2, .marked = 2 }, NO_WITNESS, 0 },
+	{ "starts once they have answered", { .missing = 2, HEARD }, 1, 1 },
+	{ "unless one has seen its source stale",
+	  { .missing = 2, HEARD, .witnesses.stale_gen = { 100 } }, STALE, 0 },
+	{ "which a run that was ahead of the clock does not undo",
+	  { .missing = 2, HEARD, .witnesses.stale_gen = { 100, 1100 } }, STALE, 0 },
+	{ "but a much later one does",
+	  { .missing = 2, HEARD, .witnesses.stale_gen = { 100, 1101 } }, 1, 1 },
+	{ "is forced", { .missing = 1, .force = 2 }, 2, 2 },
+	{ "that was kept active keeps its current legs", { KEPT(3, 3) }, 3, 3 },
+	{ "but no marked one", { KEPT(3, 3), .marked = 1 }, 2, 2 },
+	{ "and none that could become the next source", { KEPT(3, 2) }, 2, 2 },
+	{ "needs the witnesses for a new loss", { KEPT(3, 3), .missing = 1 }, NO_WITNESS, 0 },
+	{ "but not for an old one", { KEPT(2, 2), .missing = 1, .marked = 1 }, 2, 2 },
+	{ "ignores witnesses that are older than its own",
+	  { KEPT(3, 3), .missing = 1, HEARD, .witnesses.stale_gen = { 0, 7 } }, 2, 2 },
+	{ "but no newer ones",
+	  { KEPT(3, 3), .missing = 1, HEARD, .witnesses.stale_gen = { 0, 8 } }, STALE, 0 },
+};
+
+static void test_core_starts(void)
+{
+	const struct legs_log_facts facts = { .is_import = true, .is_continuous = true,
+					      .was_kept_active = true, .time_s = NOW_S };
+	const struct leg_set set = { 2, 3, 0, { 10, 11 } };
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(core_starts); i++) {
+		struct legs_choice choice;
+		const struct leg_states *states = &choice.states;
+		enum leg_refusal refusal = legs_admit(&set, &core_starts[i].survey, &choice) ?:
+					   legs_first_generation(&set, &facts, &choice);
+
+		IS_INT(refusal ? -(int)refusal : (int)states->current, core_starts[i].current,
+		       "a core log %s", core_starts[i].name);
+		if (!refusal)
+			OK(states->live == core_starts[i].live && states->gen == NOW_S + 1 &&
+			   states->untracked == (set.images & ~states->live),
+			   "failed legs need a full copy, and the generation is the clock's");
+	}
+}
+
 int main(void)
 {
 	test_clocks();
+	test_core_starts();
 	const struct metadata_evidence visible = { .seqno = 5, .content = 1, .layout = 7 };
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(starts); i++)
