@@ -25,7 +25,9 @@ void arrays_draw(struct sim *s)
 	s->degraded->change = CHANGE_END;
 	set->count = images;
 	set->images = set->logs = leg_bit(images) - 1;
-	if (sim_chance(s, 2)) {
+	if (s->opts.is_core) {
+		set->logs = 0;
+	} else if (sim_chance(s, 2)) {
 		if (sim_chance(s, 3))
 			set->logs = 0;
 		set->logs |= leg_bit(set->count++);
@@ -50,11 +52,13 @@ void arrays_configure(struct sim *s)
 	for_each_leg(leg, s->set.logs)
 		legs.log[leg] = (struct kabi_dev){ 253, 10 + leg };
 	(void)kabi_legs_print(&legs, words);
-	len = snprintf(s->ctr, sizeof(s->ctr),
-		       "%u clustered-disk 253:2 %u gen=%u legs=0000000000000abc %s",
-		       s->region_count * SIM_REGION_SECT, SIM_REGION_SECT, LEG_TABLE_GEN, words);
+	len = snprintf(s->ctr, sizeof(s->ctr), "%u clustered-%s %u gen=%u legs=0000000000000abc %s",
+		       s->region_count * SIM_REGION_SECT, s->opts.is_core ? "core" : "disk 253:2",
+		       SIM_REGION_SECT, LEG_TABLE_GEN, words);
 	CM_ASSERT((size_t)len < sizeof(s->ctr));
 	sim_trace(s, NULL, "table: %s", s->ctr);
+	if (s->opts.is_core)
+		metadata_commit(s, s->set.images, (struct vg_metadata){ .marked = 0 });
 }
 
 uint32_t leg_draw(struct sim *s, uint32_t legs)
@@ -236,8 +240,11 @@ bool array_restore(struct sim *s, uint32_t leg)
 
 static bool is_failure_recorded(struct sim *s, uint32_t leg)
 {
-	const struct leg_record *record = &s->degraded->array[check_current_log(s)].record;
+	const struct leg_record *record;
 
+	if (s->opts.is_core)
+		return s->degraded->dropped & ~s->degraded->states.live & leg_bit(leg);
+	record = &s->degraded->array[check_current_log(s)].record;
 	return record->count &&
 	       !((legs_written(&record->states) | s->degraded->states.live) & leg_bit(leg));
 }

@@ -137,7 +137,7 @@ static void check_known(struct sim *s, const struct sim_legs_view *v)
 	slots = s->opts.is_core || !left ? 0 : dead_slots(s);
 	/* A core log has nothing on disk: give its members the time to find out. */
 	oos = s->opts.is_core ? ~(uint64_t)0 : !left ? 0 : check_truth(s)->oos;
-	if (legs_fail(s) && left)
+	if (legs_fail(s) && left && !s->opts.is_core)
 		oos |= check_truth(s)->dirty;	/* marked; OOS_SET is on its way */
 	for (mask = (left & ~slots) | s->unknown; mask; mask &= mask - 1) {
 		r = (uint32_t)__builtin_ctzll(mask);
@@ -223,7 +223,7 @@ static uint64_t check_recovery(struct sim *s, struct sim_mirror *m, uint64_t see
 		else if (m->rh[r].state != RH_NOSYNC)
 			m->rh_odd &= ~(1ull << r);
 	}
-	if (mine & seen && !s->opts.is_core)
+	if (mine & seen)
 		sim_fail(s, "I5", "region %d has two claimants", __builtin_ctzll(mine & seen));
 	return mine;
 }
@@ -277,8 +277,7 @@ static bool has_left_claim(const struct sim_node *nd, uint32_t r, uint32_t copie
 
 /*
  * I3: while a node copies R nobody else writes R; only if R has left the claim meanwhile, for then
- * it stays out of sync. (The founder of a core log cannot know of a running kernel without a
- * daemon.)
+ * it stays out of sync.
  */
 static void check_exclusion(struct sim_mirror *m, uint32_t r, bool is_copy)
 {
@@ -313,9 +312,9 @@ void check_issue(struct sim_mirror *m, uint32_t block, bool is_copy)
 	uint32_t r = block / SIM_PER_REGION;
 	const struct sim_truth *t;
 
+	check_exclusion(m, r, is_copy);
 	if (s->opts.is_core)
 		return;
-	check_exclusion(m, r, is_copy);
 	t = check_truth(s);
 	/* What no node could read may have called it clean: then the copy changes nothing. */
 	if (is_copy && s->result->mark[MARK_pages_damaged])

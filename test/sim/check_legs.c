@@ -45,12 +45,12 @@ void check_log_changed(struct sim *s, uint32_t leg, uint32_t page_nr)
 /* False: refused. A clean log would make rebuilding legs current too; I22 covers those. */
 static bool start_judge(const struct sim *s, struct legs_survey *survey, struct start *start)
 {
-	struct legs_log_facts facts = { 0 };
-	struct vg_metadata metadata = metadata_newest(s, start->visible |
-							 (s->set.images & ~s->set.logs));
+	uint32_t missing = arrays_with_record(s) & ~start->visible;
+	struct vg_metadata metadata = metadata_newest(s, leg_set_all(&s->set) & ~missing);
+	struct legs_log_facts facts = { .is_import = s->opts.is_core };
 	struct legs_choice choice;
 
-	survey->missing = s->set.logs & ~start->visible;
+	survey->missing = missing;
 	survey->marked = metadata.marked;
 	survey->unvouched = s->degraded->unvouched;
 	if (metadata.is_removed && survey->missing)
@@ -105,6 +105,7 @@ static void starts_refresh(struct sim *s)
 {
 	struct legs_survey survey = { .witnesses.is_complete = true };
 	struct degraded *degraded = s->degraded;
+	uint32_t all = arrays_with_record(s);
 
 	if (degraded->are_starts_fresh)
 		return;
@@ -114,14 +115,14 @@ static void starts_refresh(struct sim *s)
 		node_testify(&s->node[nr], true, &survey.witnesses);
 	for_each_leg(leg, s->set.logs)
 		copy_survey(s, leg, &survey);
-	for (uint32_t visible = s->set.logs; visible; visible = (visible - 1) & s->set.logs) {
+	for (uint32_t visible = all; visible; visible = (visible - 1) & all) {
 		struct start start = { .visible = visible };
 
 		if (visible & degraded->overruled)
 			continue;
 		if (start_judge(s, &survey, &start))
 			degraded->start[degraded->start_count++] = start;
-		else if (visible == s->set.logs)
+		else if (visible == all)
 			sim_fail(s, "I24", "a start with all arrays would be refused");
 		if (!(visible & ~degraded->restored_current))	/* gap G20 */
 			continue;
@@ -176,7 +177,7 @@ static uint64_t regions_at_risk(const struct sim *s, uint32_t legs)
 }
 
 /* I21. A block that was never synchronized has a version above all others. */
-static void check_acknowledged(struct sim *s, const struct start *start, uint32_t leg)
+void check_acknowledged(struct sim *s, uint32_t visible, uint32_t leg)
 {
 	const struct sim_leg *data = &s->leg[leg];
 
@@ -185,8 +186,8 @@ static void check_acknowledged(struct sim *s, const struct start *start, uint32_
 		bool is_lost = data->cur[nr] < block->min || data->cur[nr] > block->last;
 
 		if (is_lost || data->dur[nr] < block->hard || data->dur[nr] > block->last)
-			sim_fail(s, "I21", "with logs 0x%x, on current leg %u block %u %s %llu",
-				 start->visible, leg, nr,
+			sim_fail(s, "I21", "with arrays 0x%x, on current leg %u block %u %s %llu",
+				 visible, leg, nr,
 				 is_lost ? "lacks version" : "could lose the flushed version",
 				 (unsigned long long)(is_lost ? block->min : block->hard));
 	}
@@ -225,7 +226,7 @@ static void check_export(struct sim *s, const struct start *start)
 
 	if (truth->classic.kind == DISK_CLASSIC_VALID && !(start->current & leg_bit(0)) &&
 	    !s->degraded->is_forced && !s->degraded->array[0].is_restored)
-		check_acknowledged(s, start, 0);
+		check_acknowledged(s, start->visible, 0);
 }
 
 /* I8, without waiting for the read. The legs in @good are known to have all writes. */
@@ -256,9 +257,9 @@ uint64_t check_starts(struct sim *s)
 		const struct start *start = &degraded->start[i];
 
 		for_each_leg(leg, start->current & ~checked & ~degraded->lossy)
-			check_acknowledged(s, start, leg);
+			check_acknowledged(s, start->visible, leg);
 		checked |= start->current;
-		if (tracked != start->tracked)
+		if (start->logs && tracked != start->tracked)
 			at_risk = regions_at_risk(s, start->tracked);
 		tracked = start->tracked;
 		check_dirty(s, start, at_risk);
@@ -266,6 +267,8 @@ uint64_t check_starts(struct sim *s)
 	for (const struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++)
 		if (nd->live >= 0 && !nd->is_suspended)
 			check_readable(s, nd, checked | degraded->lossy);
+	if (s->opts.is_core)
+		return regions_differing(s, check_core_members(s) & ~degraded->lossy);
 	if (move_is_skipping(s))
 		check_dirty_in_slots(s, &degraded->start[0]);
 	check_export(s, &degraded->start[0]);

@@ -29,7 +29,7 @@ static void witnesses_collect(const struct sim_node *nd, struct cml_pin *request
 	for (const struct sim_node *peer = s->node; peer < s->node + s->node_count; peer++) {
 		if (peer->is_up && (!s->is_partitioned || peer->side == nd->side)) {
 			node_testify(peer, false, witnesses);
-			is_in_use |= peer != nd && peer->live >= 0 &&
+			is_in_use |= peer != nd && peer->live >= 0 && !peer->is_changing &&
 				     peer->witness.states.live & request->missing;
 		} else if (!sim_mutant(s, MUT_WITNESS_UNASKED, 1)) {
 			request->absent[absent_count++] = peer->nr + 1;
@@ -87,12 +87,13 @@ static enum cml_pin_state pin_wait(struct sim_th *th, const struct sim_node *nd)
 	return nd->legs.pin;
 }
 
-/* The witnesses are asked only if necessary. Only an activation knows what is missing. */
+/* The witnesses are asked only if necessary. A reload does not know what is missing. */
 static enum cml_pin_state admit(struct sim_th *th, struct sim_node *nd, enum sim_client client,
 				enum pin_purpose purpose)
 {
+	bool is_start = purpose == PIN_ACTIVATE || purpose == PIN_CHANGE;
 	struct cml_pin request = { .wants_layout = client == SIM_STOCK, .force = nd->force,
-				   .missing = purpose == PIN_ACTIVATE ? unreadable(nd) : 0 };
+				   .missing = is_start ? unreadable(nd) : 0 };
 
 	if (purpose == PIN_ACTIVATE) {
 		request.marked = metadata_newest(nd->s, arrays_readable(nd)).marked;
@@ -200,6 +201,11 @@ struct sim_mirror *clvmd_table_prepare(struct sim_th *th, struct sim_mirror **lo
 			refusal_note(nd);
 			if (purpose == PIN_ACTIVATE)
 				return NULL;
+		} else if (purpose == PIN_ACTIVATE && nd->s->opts.is_core &&
+			   (!nd->wants_active || sim_chance(nd->s, 2))) {
+			sim_trace(nd->s, nd, "GIVES UP the activation");
+			sim_mark(nd->s, MARK_activations_given_up);
+			return NULL;
 		}
 		if (table)
 			return table;
@@ -218,6 +224,8 @@ void clvmd_watch_legs(struct sim_node *nd)
 		sim_ctl_status(nd);
 	if (!nd->log)
 		return;
+	if (s->opts.is_core)
+		core_marks_watch(nd);
 	if (m)
 		errors_report(m);
 	if (nd->legs.needs_table)

@@ -30,8 +30,13 @@ struct guard {
 /* What one version of LVM's metadata says about the mirror. */
 struct vg_metadata {
 	uint64_t seqno;
-	uint32_t marked;
+	uint32_t marked, offline;
 	bool is_removed;
+};
+
+struct vg_lock {
+	bool is_held, is_for_change;
+	uint32_t node, boot;
 };
 
 struct array {
@@ -77,6 +82,8 @@ struct degraded {
 	uint32_t restored_current;	/* legs restored while current */
 	uint32_t unvouched;		/* legs with data on a PV without their record */
 	uint64_t seqno;			/* of the last commit of the metadata */
+	struct vg_lock vg_lock;
+	uint32_t dropped;		/* legs that the last commit lacked */
 	uint64_t other_logs;		/* that have begun */
 	bool has_other_logs;		/* more of them begin */
 	bool has_deadline;
@@ -100,6 +107,12 @@ static inline bool is_leg_record(const struct sim *s, uint64_t off)
 {
 	return s->degraded &&
 	       (off == leg_record_off(&s->geom, 0) || off == leg_record_off(&s->geom, 1));
+}
+
+/* Those whose contents decide a start: the log copies, or with a core log the metadata. */
+static inline uint32_t arrays_with_record(const struct sim *s)
+{
+	return s->set.logs ?: s->set.images;
 }
 
 static inline uint32_t arrays_lossy(const struct sim *s)
@@ -202,13 +215,25 @@ void node_testify(const struct sim_node *nd, bool is_rebooted, struct leg_witnes
 /* ---- metadata.c ---- */
 void metadata_begin(struct sim *s);
 struct vg_metadata metadata_newest(const struct sim *s, uint32_t legs);
+void metadata_store(struct sim *s, uint32_t legs, struct vg_metadata metadata);	/* as it is */
 void metadata_commit(struct sim *s, uint32_t legs, struct vg_metadata metadata);
 enum witness_origin { WITNESS_NAMES_VG, WITNESS_OF_OLD_RELEASE, WITNESS_OF_UNLISTED_VG };
 void witness_purge(struct sim_node *nd, enum witness_origin origin);	/* if the rule allows it */
 void unvouched_legs_compare(struct sim_node *nd);
 
+/* ---- core_marks.c ---- */
+bool vg_is_locked(const struct sim *s);
+void vg_lock(struct sim_th *th);
+void vg_unlock(struct sim *s);
+void core_marks_watch(struct sim_node *nd);
+
+/* ---- online_change.c ---- */
+bool change_begin(struct sim_node *nd);
+bool change_is_on(const struct sim *s);
+bool change_kept_sync(const struct sim *s);
+
 /* ---- clvmd_legs.c ---- */
-enum pin_purpose { PIN_ACTIVATE, PIN_RELOAD, PIN_RESUME };
+enum pin_purpose { PIN_ACTIVATE, PIN_RELOAD, PIN_RESUME, PIN_CHANGE };
 bool clvmd_pin_running(struct sim_mirror *m);		/* false: cmirrord does not know it */
 /*
  * Returns the table to resume, or NULL if an activation is refused. *@loaded does not run; it is
@@ -244,6 +269,7 @@ void check_log_changed(struct sim *s, uint32_t leg, uint32_t page_nr);
 void check_starts_stale(struct sim *s);
 uint32_t check_current_log(struct sim *s);
 uint64_t check_starts(struct sim *s);	/* returns the regions in which current legs differ */
+void check_acknowledged(struct sim *s, uint32_t visible, uint32_t leg);
 bool check_block_differs(const struct sim *s, uint32_t block, uint32_t legs);
 void check_source_used(struct sim *s, uint32_t leg);
 void check_read_repeats(struct sim_node *nd, uint32_t block, uint64_t version);

@@ -166,6 +166,7 @@ static void change_count(struct sim *s, const struct leg_states *now)
 
 static void commit_note(struct sim *s, const struct leg_states *states)
 {
+	s->degraded->dropped = s->set.images & ~states->live;
 	if (s->degraded->lossy & ~states->live) {
 		s->degraded->lossy = 0;
 		s->degraded->lossy_until_us = s->now_us;
@@ -205,6 +206,10 @@ void host_legs_observe(struct sim_node *nd)
 		  (unsigned long long)now->gen, now->live, now->current, now->joining,
 		  now->untracked, nd->legs.is_committed ? ", committed" : "");
 	first_copy_check(s, now);
+	/* Gap G5 also reaches a table that was running when another node started a core log. */
+	if (s->opts.is_core && !old_gen && nd->live >= 0 && !nd->mirror[nd->live].is_target &&
+	    legs_is_first_copy(&s->set, now))
+		nd->mirror[nd->live].new_legs = s->set.images & ~now->current;
 	if (now->gen > s->degraded->states.gen || !old_gen)
 		change_count(s, now);
 	if (nd->legs.is_committed)

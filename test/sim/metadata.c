@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * metadata.c - LVM's metadata on each array, and what clvmd derives from it: stale marks, the
- * comparison of unvouched legs, and the deletion of witnesses. Only the class "metadata" changes
- * it. A commit reaches the arrays that its node can write, and never forks.
+ * comparison of unvouched legs, and the deletion of witnesses. With a disk log, only the class
+ * "metadata" changes it. A commit reaches the arrays that its node can write, and never forks.
  */
 #include "test/sim/degraded.h"
 
@@ -19,15 +19,20 @@ struct vg_metadata metadata_newest(const struct sim *s, uint32_t legs)
 	return newest;
 }
 
-void metadata_commit(struct sim *s, uint32_t legs, struct vg_metadata metadata)
+void metadata_store(struct sim *s, uint32_t legs, struct vg_metadata metadata)
 {
-	metadata.seqno = ++s->degraded->seqno;
 	sim_trace(s, NULL, "METADATA %llu on arrays 0x%x: marked 0x%x%s",
 		  (unsigned long long)metadata.seqno, legs, metadata.marked,
 		  metadata.is_removed ? ", LV REMOVED" : "");
 	for_each_leg(leg, legs)
 		s->degraded->array[leg].metadata = metadata;
 	check_starts_stale(s);
+}
+
+void metadata_commit(struct sim *s, uint32_t legs, struct vg_metadata metadata)
+{
+	metadata.seqno = ++s->degraded->seqno;
+	metadata_store(s, legs, metadata);
 }
 
 static void marks_update(struct sim_node *nd)

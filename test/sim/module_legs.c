@@ -60,7 +60,7 @@ void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs)
 		  legs->written, legs->current, legs->joining, legs->retry,
 		  legs->keep_marks ? ", keeps marks" : "");
 	if (!s->degraded || (legs->current | legs->joining) & ~legs->written ||
-	    !(legs->current & s->set.images) || !(legs->written & s->set.logs)) {
+	    !(legs->current & s->set.images) || !(legs->written & arrays_with_record(s))) {
 		sim_fail(s, "kernel", "node %u: invalid masks in LEGS", m->nd->nr + 1);
 		return;
 	}
@@ -84,7 +84,7 @@ void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs)
 	km->joined_legs &= legs->joining;
 	km->paged_legs &= legs->joining;
 	km->page_joining &= legs->joining;
-	if (added && sim_mutant(s, MUT_JOINED_UNPAGED, 1))
+	if (added && (km->is_core || sim_mutant(s, MUT_JOINED_UNPAGED, 1)))
 		km->paged_legs |= added;
 	else if (added)
 		km->is_wanted = true;

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* move.c - with --move, a run begins where clvmd has started a pvmove of a two-leg mirror. */
+/*
+ * move.c - with --move, a run begins where clvmd has started a pvmove of a two-leg mirror,
+ * or with --core also of a linear LV.
+ */
 #include "test/sim/degraded.h"
 
 #include "lib/core/cml_int.h"
@@ -12,7 +15,11 @@ void move_legs_draw(struct sim *s)
 	struct leg_set *set = &s->set;
 
 	*set = (struct leg_set){ 3, 7, 3, { 0xa0, 0xa1, LEG_ID_TEMPORARY } };
-	if (sim_chance(s, 3)) {
+	if (s->opts.is_core) {
+		set->logs = 0;
+		if (sim_chance(s, 2))
+			*set = (struct leg_set){ 2, 3, 0, { 0xa0, LEG_ID_TEMPORARY } };
+	} else if (sim_chance(s, 3)) {
 		set->id[set->count] = 0xa3;
 		set->logs = leg_bit(set->count++);
 	}
@@ -25,11 +32,22 @@ static struct leg_record record_before(const struct leg_set *set)
 	struct leg_record record = { .states.gen = 5 };
 	struct leg_states *states = &record.states;
 
-	for_each_leg(leg, leg_set_all(set) & ~leg_bit(TEMPORARY))
+	for_each_leg(leg, leg_set_all(set) & ~leg_set_temporary(set))
 		record.id[record.count++] = set->id[leg];
 	states->live = states->current = states->committed = leg_bit(record.count) - 1;
 	legs_recorded(states);
 	return record;
+}
+
+/* All nodes have run the mirror before, and the first of them to resume knows its legs. */
+static void core_devices_draw(struct sim *s, const struct leg_record *record)
+{
+	struct sim_leg *data = &s->leg[s->set.count - 1];
+
+	for (uint32_t block = 0; block < s->block_count; block++)
+		data->cur[block] = data->dur[block] = UINT64_MAX;
+	for (uint32_t nr = 0; record->count > 1 && nr < s->node_count; nr++)
+		s->node[nr].witness = s->node[nr].stored_witness = *record;
 }
 
 void move_devices_draw(struct sim *s)
@@ -40,6 +58,10 @@ void move_devices_draw(struct sim *s)
 	uint64_t words = 0;
 	struct bits oos;
 
+	if (s->opts.is_core) {
+		core_devices_draw(s, &record);
+		return;
+	}
 	bits_init(&oos, &words, s->region_count);
 	bits_set_range(&oos, sim_rand(s, 3), s->region_count);
 	for (uint32_t block = 0; block < s->block_count; block++)

@@ -324,7 +324,7 @@ struct sim_node {
 	uint64_t log_fails_until_us;	/* its path to the log device */
 	bool is_ctl_busy;
 	bool wants_active;
-	uint64_t retry_at_us, boot_at_us, daemon_at_us;
+	uint64_t retry_at_us, boot_at_us, daemon_at_us, resume_at_us;
 
 	struct sim_app app[SIM_APPS];
 	bool app_runs;
@@ -347,6 +347,8 @@ struct sim_node {
 	enum leg_refusal refusal;	/* of its last activation */
 	uint32_t force;			/* for its next activation */
 	uint64_t probe_at_us;
+	bool is_changing;		/* it has left the log for an online change */
+	bool has_vg_worker;		/* it has, or waits for, the VG lock */
 };
 
 /* ---- shared things ---- */
@@ -458,6 +460,9 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	X(FETCH_ALL, "fetch-all") \
 	/* of dm-mirror's table with log format 2 */ \
 	X(READ_WRITE_ONLY, "read-write-only") \
+	/* of clvmd with a core log */ \
+	X(MARKS_UNWRITTEN, "marks-unwritten") X(STATES_BEFORE_LOCK, "states-before-lock") \
+	X(MISSING_UNNAMED, "missing-unnamed") \
 	/* of what a kernel asks, and when: only a recording knows */ \
 	X(ONE_QUESTION, "one-question") X(CLEARS_TURNED, "clears-turned") \
 	X(WORK_FIRST, "work-first") X(FLUSH_NOW, "flush-now")
@@ -492,7 +497,8 @@ enum sim_mutant {
 	X(witness_failures) X(witnesses_delegated) X(clones_refused) \
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \
 	X(proxy_starts) X(stale_marks) X(marked_starts) X(legs_compared) X(witnesses_removed) \
-	X(other_logs_ended) \
+	X(other_logs_ended) X(marks_answered) X(marks_insufficient) X(answers_late) \
+	X(online_changes) X(changes_in_sync) X(activations_given_up) \
 	X(refused_diverged) X(forced_starts) X(reads_retried) X(reads_held) X(io_errors) \
 	X(legs_skipped) \
 	X(layouts) X(marks_fetched) X(bounded_rebuilds) X(splits_decided) X(aimed_faults) \
@@ -680,6 +686,7 @@ void sim_locks_ask(struct sim_node *nd, uint32_t lock, enum sim_want kind);
 void sim_locks_drop(struct sim_node *nd, uint32_t lock, enum sim_want kind);
 void sim_locks_daemon_gone(struct sim_node *nd);
 void sim_locks_node_gone(struct sim_node *nd);		/* fenced, or back */
+bool sim_locks_may_grant(const struct sim_node *nd);
 void sim_locks_poll(struct sim *s);
 bool sim_locks_can_wait(const struct sim *s);	/* there is nothing to grant */
 void sim_locks_poll_soon(struct sim *s);
@@ -794,6 +801,7 @@ uint32_t sim_bio_new(struct sim_node *nd);
 bool sim_ctl_activate(struct sim_node *nd);
 bool sim_ctl_deactivate(struct sim_node *nd);
 bool sim_ctl_suspend_resume(struct sim_node *nd, bool reload);
+bool sim_ctl_change(struct sim_node *nd);	/* its part in online_change.c */
 bool sim_ctl_status(struct sim_node *nd);
 bool sim_ctl_is_reload_due(struct sim_node *nd);	/* a leg or the log had failed */
 bool sim_ctl_refused(const struct sim_node *nd);
@@ -874,6 +882,7 @@ void check_hash(struct sim_node *nd, struct sim_entry *e);
 void check_all(struct sim *s);
 /* Core logs: check_core.c */
 bool check_core_waits(const struct sim *s);		/* for a proof of death */
+uint32_t check_core_members(struct sim *s);		/* returns the current legs, or 0 */
 void check_final(struct sim *s);
 
 #endif

@@ -110,6 +110,8 @@ static void fault_mirror(struct sim *s)
 {
 	struct sim_node *nd = &s->node[sim_rand(s, s->node_count)];
 
+	if (s->opts.is_core && sim_chance(s, 4) && change_begin(nd))
+		return;
 	switch (sim_rand(s, 4)) {
 	case 0:
 		nd->wants_active = !nd->wants_active;

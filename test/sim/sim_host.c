@@ -524,7 +524,7 @@ static void log_open(struct sim_node *nd, const struct kabi_ctr *ctr)
 		memset(nd->persist, 0, len_bytes);
 		nd->persist_is_old = false;
 	}
-	cfg.has_run = s->opts.is_move && !nd->log_gen;
+	cfg.has_run = s->opts.is_move && !nd->log_gen && !(cfg.is_core && s->degraded->states.gen);
 	nd->log_gen++;
 	cfg.witness = nd->witness;
 	cfg.domains = host_domains(nd);

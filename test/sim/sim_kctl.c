@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-enum ctl_op { CTL_ACTIVATE, CTL_DEACTIVATE, CTL_SUSPEND, CTL_RELOAD };
+enum ctl_op { CTL_ACTIVATE, CTL_DEACTIVATE, CTL_SUSPEND, CTL_RELOAD, CTL_CHANGE };
 
 static struct sim_mirror *live(struct sim_node *nd)
 {
@@ -106,9 +106,12 @@ struct sim_mirror *sim_ctl_load(struct sim_th *th, struct sim_node *nd, enum sim
 	m->nd = nd;
 	m->is_used = true;
 	m->is_integrated = nd->s->is_integrated;
-	m->says_nosync = sim_rare(nd->s, 4) && check_truth(nd->s)->has_sb;
+	if (nd->s->opts.is_core)
+		m->says_nosync = nd->is_changing && !layout && change_kept_sync(nd->s);
+	else
+		m->says_nosync = sim_rare(nd->s, 4) && check_truth(nd->s)->has_sb;
 	if (m->says_nosync)
-		sim_mark(nd->s, MARK_nosync_tables);
+		sim_mark(nd->s, nd->is_changing ? MARK_changes_in_sync : MARK_nosync_tables);
 	if (client == SIM_MIXED)
 		client = sim_ctl_client_draw(nd->s);
 	if (layout)
@@ -271,6 +274,25 @@ static void exchange(struct sim_th *th, struct sim_node *nd, struct sim_mirror *
 	sim_ctl_destroy(th, old);
 }
 
+/* Without a pin, the node leaves the log. It starts again with a new table. */
+static void change(struct sim_th *th, struct sim_node *nd)
+{
+	struct sim_mirror *old = live(nd), *new;
+	struct sim *s = nd->s;
+
+	suspend(th, nd, old);
+	nd->is_changing = true;
+	while (change_is_on(s) || s->now_us < nd->resume_at_us)
+		sim_th_sleep(th, 50 * US_MS);
+	sim_th_sleep(th, sim_between(s, 1, sim_chance(s, 6) ? 8000 : 100) * US_MS);
+	while (!(new = sim_ctl_load(th, nd, s->opts.client, NULL)))
+		sim_th_sleep(th, US_S);
+	nd->live = (int)new->nr;
+	sim_ctl_destroy(th, old);
+	(void)start_pinned(th, new, PIN_CHANGE);
+	nd->is_changing = false;
+}
+
 static void deactivate(struct sim_th *th, struct sim_node *nd)
 {
 	struct sim_mirror *m;
@@ -344,6 +366,9 @@ static void ctl(struct sim_th *th, void *arg)
 		sim_mark(nd->s, MARK_reloads);
 		reload(th, nd);
 		break;
+	case CTL_CHANGE:
+		change(th, nd);
+		break;
 	}
 	sim_trace(nd->s, nd, "ioctl %u done", (unsigned int)(uintptr_t)arg);
 	nd->is_ctl_busy = false;
@@ -377,6 +402,11 @@ bool sim_ctl_suspend_resume(struct sim_node *nd, bool with_reload)
 	if (needs_reload(nd))
 		with_reload = true;
 	return begin(nd, with_reload ? CTL_RELOAD : CTL_SUSPEND);
+}
+
+bool sim_ctl_change(struct sim_node *nd)
+{
+	return begin(nd, CTL_CHANGE);
 }
 
 static void status(struct sim_th *th, void *arg)

@@ -29,7 +29,7 @@ static bool is_lockspace_member(const struct sim *s, uint32_t nr)
 	return s->lock[nr].owner == (int)nr && s->lock[nr].kind == WANT_SELF;
 }
 
-static bool may_grant(const struct sim_node *nd)
+bool sim_locks_may_grant(const struct sim_node *nd)
 {
 	const struct sim *s = nd->s;
 
@@ -104,8 +104,9 @@ static bool wants(const struct sim_lock *l, const struct sim_node *nd)
 
 static bool is_free_for(const struct sim_lock *l, const struct sim_node *nd)
 {
-	return may_grant(nd) && (l->owner < 0 || ((l->owner == (int)nd->nr || l->provers) &&
-						  l->kind == l->want[nd->nr].kind));
+	return sim_locks_may_grant(nd) &&
+	       (l->owner < 0 ||
+		((l->owner == (int)nd->nr || l->provers) && l->kind == l->want[nd->nr].kind));
 }
 
 static bool try_grant(struct sim *s, struct sim_lock *l, struct sim_node *nd)

@@ -196,6 +196,7 @@ static void option_of_cluster(int c, struct plan *plan)
 	case 'C':
 	case 'D':
 		plan->opts.is_core = c == 'C';
+		plan->opts.is_format2 |= c == 'C';
 		break;
 	case 'k':
 		plan->opts.client = find(optarg, CM_ARRAY_COUNT(client_name), get_client);
@@ -292,8 +293,8 @@ static void options_check(struct plan *plan)
 		exit(2);
 	}
 	plan->opts.is_format2 |= plan->class >= CLASS_ARRAYS;
-	if (plan->opts.is_format2 && (plan->opts.is_core || plan->has_worlds || plan->stream)) {
-		fprintf(stderr, "sim: log format 2 excludes --core, --world and --stream\n");
+	if (plan->opts.is_format2 && (plan->has_worlds || plan->stream)) {
+		fprintf(stderr, "sim: log format 2 excludes --world and --stream\n");
 		exit(2);
 	}
 }
@@ -315,6 +316,7 @@ static void tell_failure(const struct sim_job *job)
 	       sim_class_name(o->class), (unsigned long long)o->seed, nodes,
 	       o->is_first_copy ? " --first-copy" :
 	       o->has_proxies ? (o->is_move ? " --proxies --move" : " --proxies") :
+	       o->is_core && o->is_move ? " --core --move" :
 	       o->is_core ? " --core" : o->is_move ? " --move" : o->is_format2 ? " --format 2" : "",
 	       o->has_admin ? " --admin" : "", o->has_late_timers ? " --late-timers" : "",
 	       client_name[o->client], o->mutant ? " --mutant " : "",
@@ -424,6 +426,7 @@ static void mutant_run(const struct plan *plan, uint32_t mutant, struct caught *
 	if (mutant >= MUT_READ_WRITE_ONLY)
 		o.client = SIM_STOCK;
 	o.is_format2 = mutant >= MUT_ALWAYS_BALANCE;
+	o.is_core = mutant >= MUT_MARKS_UNWRITTEN;
 	for (o.seed = plan->first; o.seed - plan->first < plan->count; o.seed++) {
 		for (class = 0; class < class_count(&o) && !caught->is_it; class++) {
 			o.class = class_count(&o) - 1 - class;
@@ -637,7 +640,10 @@ static void run_seeds(const struct plan *plan, bool is_default)
 		others.opts.has_admin = false;
 		others.opts.client = SIM_MIXED;
 		run_client(&others);
-		others.opts.is_core = true;
+		others.opts.is_core = others.opts.is_format2 = true;
+		others.count = SEEDS_FORMAT2;
+		run_client(&others);
+		others.opts.is_move = true;
 		run_client(&others);
 		run_found_by(plan);
 		run_format2(plan);

@@ -120,7 +120,7 @@ static void kernel_reset(struct sim_node *nd)
 	nd->deferred.n = 0;
 	nd->limit_us = 0;
 	memset(nd->answered, 0, sizeof(nd->answered));
-	nd->is_ctl_busy = false;
+	nd->is_ctl_busy = nd->has_vg_worker = nd->is_changing = false;
 }
 
 void sim_node_boot(struct sim_node *nd)

@@ -108,7 +108,7 @@ static void guard_review(struct sim_mirror *m, uint32_t leg)
 	struct sim *s = nd->s;
 
 	if (s->now_us > guard->prompt_us + DEADLINE_US && (others & module_readable(m)) &&
-	    (others & m->km.legs.written & s->set.logs)) {
+	    (others & m->km.legs.written & arrays_with_record(s))) {
 		if (s->opts.seed % 6 == 0 && array_stalls(nd, leg) &&
 		    (m->km.legs.written & leg_bit(leg)))
 			test_overtakes(s, leg);
