@@ -94,8 +94,7 @@ static void start_answer(struct kt *kt)
 		(void)!kmc_start(kt->kmc, kt->luid, NULL, 60000, kt->start_error);
 		return;
 	}
-	if (kt_is_format2())
-		(void)kt_legs_retry(kt);
+	(void)kt_legs_retry(kt);
 	memset(bits, kt->oos_all ? 0xff : 0, sizeof(bits));
 	if ((kmc_oos(kt->kmc, kt->luid, CMIRROR_OP_LOAD, 0, bits, sizeof(bits)) ||
 	     kmc_mode(kt->kmc, kt->luid, kt->mode ? kt->mode : CMIRROR_MODE_ALL, true) ||

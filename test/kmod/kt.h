@@ -45,7 +45,6 @@ struct kt {
 	/* The marks that an instance leaves are those that the next one begins with. */
 	bool keeps_marks;
 	uint8_t left[KT_REGIONS / 8];
-	/* Log format 2 */
 	struct kmod_legs legs;		/* as last pushed; zero: all are current */
 	bool holds_legs;		/* do not have failed legs tried again */
 	uint64_t retry_luid;
@@ -147,12 +146,8 @@ const char *kt_dev(const char *name);	/* "LOG", "LEG0", "LEG1" */
 int kt_disk_mark(uint32_t region);
 int kt_copy_mark(const char *name, uint32_t region);	/* the same on "LOG" or "LOG1" */
 
-/*
- * Disk logs have format 2. If "LOG1" is covered, each leg has a log copy; otherwise the log is a
- * third leg. With KT_FORMAT=1 their table has no leg states.
- */
+/* If "LOG1" is covered, each leg has a copy of a disk log; otherwise the log is a third leg. */
 #define KT_NUMBER_BYTES 24
-bool kt_is_format2(void);
 void kt_dev_number(const char *name, char out[KT_NUMBER_BYTES]);
 void kt_disk_log(char *out, size_t size);	/* the log's part of the table line */
 int kt_legs_push(struct kt *kt, struct kmod_legs legs);

@@ -1,18 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* kt_legs.c - tables and leg states of log format 2; see kt.h. */
+/* kt_legs.c - tables and leg states; see kt.h. */
 #include "test/kmod/kt.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-
-bool kt_is_format2(void)
-{
-	return strcmp(getenv("KT_FORMAT") ?: "2", "1") != 0;
-}
 
 void kt_dev_number(const char *name, char out[KT_NUMBER_BYTES])
 {
@@ -24,16 +18,16 @@ void kt_dev_number(const char *name, char out[KT_NUMBER_BYTES])
 
 void kt_disk_log(char *out, size_t size)
 {
-	char first[KT_NUMBER_BYTES], second[KT_NUMBER_BYTES], legs[96] = "";
+	char first[KT_NUMBER_BYTES], second[KT_NUMBER_BYTES], legs[96];
 
 	kt_dev_number("LOG", first);
-	if (kt_is_format2() && getenv("KT_LOG1")) {
+	if (getenv("KT_LOG1")) {
 		kt_dev_number("LOG1", second);
-		snprintf(legs, sizeof(legs), " images=2 ids=a,b logs=%s,%s", first, second);
-	} else if (kt_is_format2()) {
-		snprintf(legs, sizeof(legs), " images=2 ids=a,b,c logs=-,-,%s", first);
+		snprintf(legs, sizeof(legs), "ids=a,b logs=%s,%s", first, second);
+	} else {
+		snprintf(legs, sizeof(legs), "ids=a,b,c logs=-,-,%s", first);
 	}
-	snprintf(out, size, "cmirror-disk %d %s %s %u%s", *legs ? 6 : 3, KT_UUID, kt_dev("LOG"),
+	snprintf(out, size, "cmirror-disk 6 %s %s %u images=2 %s", KT_UUID, kt_dev("LOG"),
 		 KT_REGION_SECT, legs);
 }
 

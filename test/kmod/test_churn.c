@@ -89,7 +89,7 @@ static void command_any(struct kt *kt)
 	case 7: region_any(kt, CMIRROR_OP_CLEAR); break;
 	case 8: (void)!kmc_mode(kt->kmc, kt->luid, (uint8_t)rnd(3), rnd(2)); break;
 	case 9: (void)!kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true); break;
-	case 10: (void)!kmc_failed_done(kt->kmc, kt->luid, rnd(KT_REGIONS)); break;
+	case 10: (void)kt_legs_retry(kt); break;
 	default: (void)!kmc_marks_get(kt->kmc, kt->luid, 0, KT_REGIONS, bits); break;
 	}
 }

@@ -135,6 +135,29 @@ static void test_void(struct kt *kt)
 	OK(!(kt_look(kt)->ask & (CMIRROR_ASK_FROZEN | CMIRROR_ASK_VOID)), "nothing to tell");
 }
 
+/* The daemon may have had no room for all, or the list none. */
+static void test_rest_is_told(struct kt *kt)
+{
+	const uint64_t region = 35;
+	pid_t pid[2];
+
+	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 35, 37, 0, 0), 0, "a freeze");
+	for (uint32_t i = 0; i < 2; i++) {
+		kt_asked_reset(kt);
+		pid[i] = kt_write_start(35 + i, 7);
+		while (kt_pump(kt, CMIRROR_ASK_VOID, kt_limit_ms(5000)) && kt->look.void_count <= i)
+			kt_asked_reset(kt);
+	}
+	(void)kt_pump(kt, 0, 300);
+	IS_U64(kt_look(kt)->void_count, 2, "writes wait in two regions");
+	kt_asked_reset(kt);
+	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, &region), 0, "one is thawed");
+	OK(kt_pump(kt, CMIRROR_ASK_VOID, kt_bound_ms(2000)), "the other is told anew");
+	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, NULL), 0, "thaw all");
+	OK(!kt_wait(kt, pid[0], kt_limit_ms(5000)) && !kt_wait(kt, pid[1], kt_limit_ms(5000)),
+	   "the writes go on");
+}
+
 static void test_patience(struct kt *kt)
 {
 	const uint32_t patience_ms = 1000;
@@ -157,6 +180,7 @@ static void test_patience(struct kt *kt)
 static void test_bad_ranges(struct kt *kt)
 {
 	const uint8_t out[33] = { 0 };
+	const uint64_t beyond = KT_REGIONS;
 
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, 0, 1, 2, 0, 0), -EINVAL, "claim 0");
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, 1, 2, 2, 0, 0), -EINVAL, "empty");
@@ -164,7 +188,7 @@ static void test_bad_ranges(struct kt *kt)
 	       "beyond the end");
 	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 0, 257, out, 0), -EINVAL, "too long");
 	IS_INT(kmc_oos(kt->kmc, kt->luid, CMIRROR_OP_SET, 64, out, 9), -ERANGE, "too many bits");
-	IS_INT(kmc_failed_done(kt->kmc, kt->luid, KT_REGIONS), -ERANGE, "no such region");
+	IS_INT(kmc_thaw(kt->kmc, kt->luid, 1, &beyond), -ERANGE, "no such region");
 }
 
 /* L31 and a restart: what is in sync goes on, what is not waits for a daemon, nothing is lost. */
@@ -227,6 +251,7 @@ int main(void)
 	test_older_first(&kt);
 	test_thawed_alone(&kt);
 	test_void(&kt);
+	test_rest_is_told(&kt);
 	test_patience(&kt);
 	test_bad_ranges(&kt);
 	test_daemon_dies(&kt);

@@ -5,6 +5,7 @@
  * and the log device and a leg fail. In rounds; after each the mirror is idle, and looked at.
  *
  * KT_STRESS_S: seconds (20). KT_SEED: of what is done when (of the clock; it is printed).
+ * KT_CORE: the mirror has a core log.
  */
 #include "test/kmod/kt.h"
 #include "test/kmod/kt_guard.h"
@@ -28,6 +29,7 @@ static uint8_t leg[2][KT_REGION_BYTES] __attribute__((aligned(4096)));
 static uint8_t frozen_data[FREEZE_REGIONS][KT_REGION_BYTES] __attribute__((aligned(4096)));
 
 static struct stress {
+	bool is_core;
 	struct ktw writers;
 	uint64_t claim_id;
 	/* one freeze at a time; 0: none */
@@ -128,9 +130,7 @@ static void heard(struct kt *kt)
 	for (i = 0; i < kt->look.frozen_count; i++)
 		if (kt->look.frozen[i].claim_id == st.freeze_id && !st.is_told)
 			frozen_heard(&kt->look.frozen[i]);
-	for (i = 0; i < kt->look.failed_count; i++)
-		(void)!kmc_failed_done(kt->kmc, kt->luid, kt->look.failed[i]);
-	if (kt->look.ask & (CMIRROR_ASK_FAILED | CMIRROR_ASK_LOG_FAILED))
+	if (kt->look.ask & CMIRROR_ASK_LOG_FAILED)
 		st.needs_reload = true;
 }
 
@@ -257,7 +257,7 @@ static void ep_suspend(struct kt *kt)
 
 static void ep_reload(struct kt *kt)
 {
-	IS_INT(kt_reload(kt, false), 0, "a new table");
+	IS_INT(kt_reload(kt, st.is_core), 0, "a new table");
 }
 
 /* A table that never runs, while the other one does. */
@@ -341,11 +341,10 @@ static void ep_log_fails(struct kt *kt)
 	kt_cover_set(kt, "LOG", KT_ERROR_WRITES, 0);
 	(void)kt_pump(kt, 0, (int)below(1000));
 	kt_cover_set(kt, "LOG", KT_GOOD, 0);
-	if (kt_is_format2())
-		IS_INT(kt_legs_retry(kt), 0, "the log copy is tried again");
+	IS_INT(kt_legs_retry(kt), 0, "the log copy is tried again");
 }
 
-/* Without leg states, the target holds what has failed until there is another table. */
+/* The leg is tried again at each report, so that the writes wait for it. */
 static void ep_leg_fails(struct kt *kt)
 {
 	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
@@ -390,8 +389,6 @@ static void leg_return(struct kt *kt)
 
 static void ep_outage(struct kt *kt)
 {
-	if (!kt_is_format2())
-		return;
 	IS_INT(kt_legs_retry(kt), 0, "outage: earlier errors are over");
 	kt->holds_legs = true;
 	kt_cover_set(kt, "LOG1", KT_ERROR_ALL, 0);
@@ -413,8 +410,6 @@ static void ep_stall(struct kt *kt)
 	static uint32_t count;
 	pid_t reader, waker = 0;
 
-	if (!kt_is_format2())
-		return;
 	IS_INT(kt_legs_retry(kt), 0, "stall: earlier errors are over");
 	kt->holds_legs = true;
 	kt_guards_add(kt, 1);
@@ -513,11 +508,11 @@ static void episode_run(struct kt *kt)
 
 static void writers_start(struct kt *kt)
 {
-	static const struct ktw_plan plan[] = {
+	const struct ktw_plan plan[] = {
 		{ .lo = 0, .hi = 4 },
 		{ .lo = 0, .hi = 8, .flush_every = 50 },
-		{ .lo = 2, .hi = WRITTEN, .rest_ms = 20, .marks_every = 2 },
-		{ .lo = 0, .hi = WRITTEN, .rest_ms = 50, .marks_every = 1 },
+		{ .lo = 2, .hi = WRITTEN, .rest_ms = 20, .marks_every = st.is_core ? 0 : 2 },
+		{ .lo = 0, .hi = WRITTEN, .rest_ms = 50, .marks_every = st.is_core ? 0 : 1 },
 		{ .lo = 0, .hi = KT_REGIONS, .rest_ms = 10, .reads_only = true },
 	};
 	uint32_t i;
@@ -537,7 +532,7 @@ static void idle_look(struct kt *kt)
 	while (kt_look(kt)->mark_count && kt_now_ms() < end_ms)
 		(void)kt_pump(kt, 0, 100);
 	(void)kt_pump(kt, 0, 300);
-	for (i = 0; i < KT_REGIONS; i++)
+	for (i = 0; !st.is_core && i < KT_REGIONS; i++)
 		marked += kt_disk_mark(i) == 1;
 	IS_U64(kt_look(kt)->mark_count, 0, "idle: every mark goes");
 	IS_U64(marked, 0, "idle: from the disk, too");
@@ -567,7 +562,7 @@ static void round_run(struct kt *kt, int64_t last_ms)
 	int64_t start_ms;
 
 	memset(kt->left, 0, sizeof(kt->left));
-	IS_INT(kt_create(kt, false), 0, "create");
+	IS_INT(kt_create(kt, st.is_core), 0, "create");
 	writers_start(kt);
 	start_ms = kt_now_ms();
 	/* On a slow rig, short rounds would hold few episodes. */
@@ -594,6 +589,7 @@ int main(void)
 
 	printf("# KT_SEED=%u\n", nr);
 	srand(nr);
+	st.is_core = getenv("KT_CORE");
 	ktw_open(&st.writers);
 	kt_bind(&kt);
 	kt_cover(&kt, "LEG1");

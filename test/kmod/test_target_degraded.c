@@ -200,7 +200,8 @@ static void test_write_fails(struct kt *kt)
 	legs_fill(5);
 	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
 	pid = kt_write_start(5, 5);
-	OK(reports_failed(kt, A) && !kt->look.failed_count, "a write reports its leg, no region");
+	OK(reports_failed(kt, A), "a write reports its leg");
+	IS_INT(kt_sync_count(), KT_REGIONS, "and leaves its region to the cluster");
 	OK(shows(kt, "DA", "failing"), "status");
 	states_set(kt, a_failing);
 	IS_INT(kt_wait(kt, pid, SHORT_MS), -1, "it waits while the leg is written");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* Errors that are no fault of a leg, with both log formats: rejected buffers, and full arrays. */
+/* Errors that are no fault of a leg: rejected buffers, and full arrays. */
 #include "test/kmod/kt.h"
 
 #include <errno.h>
@@ -236,8 +236,7 @@ static void test_full(struct kt *kt)
 	OK(!kt_cover_reject(kt, "LEG0", 'w', ENOSPC, 0) &&
 	   !kt_cover_reject(kt, "LEG1", 'w', ENOSPC, 0), "both arrays are full");
 	IS_INT(transfer(kt, true, 0, 0), ENOSPC, "the writer gets that error");
-	OK(kt_pump(kt, CMIRROR_ASK_LEGS | CMIRROR_ASK_FAILED, LONG_MS),
-	   "cmirrord is told, because the legs may differ");
+	OK(kt_pump(kt, CMIRROR_ASK_LEGS, LONG_MS), "cmirrord is told: the legs may differ");
 	legs_restore(kt);
 }
 
@@ -249,27 +248,23 @@ int main(void)
 	IS_INT(kt_sh(&kt, "insmod " KT_REJECT_MODULE), 0, "the test target");
 	kt_cover(&kt, "LEG0");
 	kt_cover(&kt, "LEG1");
-	for (int format = 1; format <= 2; format++) {
-		setenv("KT_FORMAT", format == 1 ? "1" : "2", 1);
-		IS_INT(kt_create(&kt, false), 0, "log format %d", format);
-		IS_INT(kt_sh(&kt, "grep -x 1 /sys/dev/block/$(dmsetup info -c --noheadings "
-			     "-o major,minor kt)/queue/stable_writes"), 0, "has stable writes");
-		test_copied_buffers(&kt);
-		test_rejected_write(&kt, EILSEQ);
-		test_invalid(&kt);
-		test_nowait(&kt, true);
-		test_nowait(&kt, false);
-		test_nowait_stays(&kt);
-		test_rejected_discard(&kt, EREMOTEIO);
-		test_rejected_discard(&kt, EIO);
-		test_bad_on_both(&kt);
-		if (format == 2)
-			test_rejected_copy(&kt);
-		kt_asked_reset(&kt);
-		test_full(&kt);
-		OK(format == 1 || !kt_legs_retry(&kt), "the arrays have room again");
-		IS_INT(kt_remove(&kt), 0, "remove");
-	}
+	IS_INT(kt_create(&kt, false), 0, "create");
+	IS_INT(kt_sh(&kt, "grep -x 1 /sys/dev/block/$(dmsetup info -c --noheadings "
+		     "-o major,minor kt)/queue/stable_writes"), 0, "it has stable writes");
+	test_copied_buffers(&kt);
+	test_rejected_write(&kt, EILSEQ);
+	test_invalid(&kt);
+	test_nowait(&kt, true);
+	test_nowait(&kt, false);
+	test_nowait_stays(&kt);
+	test_rejected_discard(&kt, EREMOTEIO);
+	test_rejected_discard(&kt, EIO);
+	test_bad_on_both(&kt);
+	test_rejected_copy(&kt);
+	kt_asked_reset(&kt);
+	test_full(&kt);
+	IS_INT(kt_legs_retry(&kt), 0, "the arrays have room again");
+	IS_INT(kt_remove(&kt), 0, "remove");
 	OK(!kt_uncover(&kt, "LEG0") && !kt_uncover(&kt, "LEG1") && !kt_sh(&kt, "rmmod reject"),
 	   "the legs are free");
 	kt_unbind(&kt);

@@ -1,15 +1,26 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* Which leg the target reads. Each leg holds a byte of its own, so the data tells. */
+/*
+ * Which leg the target reads. Each leg returns a byte of its own, so the data tells.
+ *
+ * The legs answer in the submitter. On a busy machine the latency of a disk varies so much that the
+ * target would rightly find a leg slow, or sample the other one.
+ */
 #include "test/kmod/kt.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #define MIRROR "/dev/mapper/kt"
 
 enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND };
+
+static void leg_fill(struct kt *kt, const char *var, int byte)
+{
+	if (kt_cover_reject(kt, var, 'r', EIO, KT_REGIONS * KT_REGION_SECT) ||
+	    kt_sh(kt, "dmsetup message kt-%s 0 fill %d", var, byte))
+		kt_die(var, "cannot be filled");
+}
 
 static int legs_read(void)
 {
@@ -90,40 +101,53 @@ static void test_membership(struct kt *kt)
 	kt_bind(kt);
 }
 
+/* The target lists a range only when a test has shown that the rest of the leg works. */
+static bool leg_shows(struct kt *kt, const char *words)
+{
+	return !kt_sh(kt, "for i in $(seq %d); do grep 'leg=0 .* %s$' /proc/cmirror && exit; "
+		      "sleep 0.1; done; false", kt_limit_ms(10000) / 100, words);
+}
+
 static void test_errors(struct kt *kt)
 {
-	kt_cover_set(kt, "LEG0", KT_ERROR_ALL, 0);
+	const struct kmod_legs second_rebuilding = { .written = 7, .current = 7 & ~SECOND };
+
+	policy(kt, "normal normal");
+	kt_cover_spoil(kt, "LEG0", 1152);
 	IS_INT(kt_byte(MIRROR, 9), SECOND, "a failed read is served by the other leg");
-	IS_INT(kt_sh(kt, "grep 'leg=0 .* health=R .* read_errors=1 .* bad=1152+8$' "
-		     "/proc/cmirror"), 0, "the error and its range are reported");
+	OK(leg_shows(kt, "health=R .* read_errors=1 .* bad=1152+8"), "its range is reported");
 	OK(kt_sh(kt, "dmsetup message kt 0 bad_range 2 1152 rewritten") > 0, "no such leg");
 	OK(kt_sh(kt, "dmsetup message kt 0 bad_range 0 8 rewritten") > 0, "no such range");
 	IS_INT(kt_sh(kt, "dmsetup message kt 0 bad_range 0 1152 rewritten && "
 		     "grep 'leg=0 .* health=A .* rewrites=1$' /proc/cmirror"), 0,
 	       "until it is rewritten");
-	kt_oos(kt, CMIRROR_OP_SET, 10);
-	IS_INT(kt_byte(MIRROR, 10), -1, "but never where that leg may be stale");
-	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+	IS_INT(kt_legs_push(kt, second_rebuilding), 0, "the other leg may be stale");
+	IS_INT(kt_byte(MIRROR, 9), -1, "the read fails");
+	IS_INT(kt_legs_push(kt, (struct kmod_legs){ .written = 7, .current = 7 }), 0, "it is not");
+	OK(kt_byte(MIRROR, 9) == SECOND && leg_shows(kt, "bad=1152+8"), "the read succeeds");
+	leg_fill(kt, "LEG0", FIRST);
 	IS_INT(legs_read(), FIRST, "G9: after an error this node still reads what others read");
-	balance(kt);
-	policy(kt, "normal preferred");
-	kt_cover_set(kt, "LEG1", KT_ERROR_ALL, 0);
-	IS_INT(legs_read(), FIRST, "the preferred leg fails: the other serves");
-	kt_cover_set(kt, "LEG0", KT_ERROR_ALL, 0);
-	IS_INT(kt_byte(MIRROR, 9), -1, "an error when both fail");
 }
 
 static void test_resync_read_fails(struct kt *kt)
 {
 	const uint8_t none[1] = { 0 };
 
-	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
-	IS_INT(kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true), 0, "no balancing");
+	kt_cover_spoil(kt, "LEG0", 1280);
+	kt_oos(kt, CMIRROR_OP_SET, 10);
 	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 10, 11, none, 0), 0, "a copy from the failing leg");
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, kt_limit_ms(10000)), "fails");
-	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
+	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, 10, 11, none, 0), 0, "a copy meets a bad sector");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(10000)), "and ends");
 	IS_INT(legs_read(), FIRST, "this node still reads what others read");
+}
+
+static void test_preferred_leg_fails(struct kt *kt)
+{
+	balance(kt);
+	policy(kt, "writemostly preferred");
+	IS_INT(legs_read(), SECOND, "the preferred leg is read");
+	kt_cover_set(kt, "LEG1", KT_ERROR_ALL, 0);
+	IS_INT(legs_read(), FIRST, "it fails: the other serves");
 }
 
 static void test_lost_push(struct kt *kt)
@@ -139,24 +163,22 @@ int main(void)
 {
 	struct kt kt = { .kmc = NULL };
 
-	for (uint32_t region = 0; region < KT_REGIONS; region++) {
-		kt_fill(kt_dev("LEG0"), region, FIRST);
-		kt_fill(kt_dev("LEG1"), region, SECOND);
-	}
 	kt_bind(&kt);
+	IS_INT(kt_sh(&kt, "insmod " KT_REJECT_MODULE), 0, "the test target");
 	kt_cover(&kt, "LEG0");
 	kt_cover(&kt, "LEG1");
+	leg_fill(&kt, "LEG0", FIRST);
+	leg_fill(&kt, "LEG1", SECOND);
 	IS_INT(kt_create(&kt, false), 0, "create");
 	test_policies(&kt);
 	test_membership(&kt);
-	setenv("KT_FORMAT", "1", 1);	/* test_target_degraded has the errors with leg states */
-	IS_INT(kt_reload(&kt, false), 0, "a table without leg states");
-	policy(&kt, "normal normal");
 	test_errors(&kt);
 	test_resync_read_fails(&kt);
+	test_preferred_leg_fails(&kt);
 	test_lost_push(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
-	OK(!kt_uncover(&kt, "LEG0") && !kt_uncover(&kt, "LEG1"), "the legs are free");
+	OK(!kt_uncover(&kt, "LEG0") && !kt_uncover(&kt, "LEG1") && !kt_sh(&kt, "rmmod reject"),
+	   "the legs are free");
 	kt_unbind(&kt);
 	return tap_done();
 }

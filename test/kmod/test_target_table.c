@@ -5,7 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOG	"cmirror-disk 3 LVM-kt $KT_LOG 128 "
+#define STATES	"images=2 ids=a,b,c logs=-,-,$LOG "
+#define LOG	"cmirror-disk 6 LVM-kt $KT_LOG 128 " STATES
 #define LOG2	"cmirror-disk 6 LVM-kt $KT_LOG 128 ids=a,b "
 #define CORE	"cmirror-core 5 LVM-kt 128 ids=a,b "
 #define LEGS	"2 $KT_LEG0 0 $KT_LEG1 0 "
@@ -17,9 +18,8 @@ static const struct {
 	{ "", "Log type must be" },
 	{ "core 1 128 " LEGS END, "Log type must be" },
 	{ "cmirror-disk 40 LVM-kt", "Invalid number of log arguments" },
-	{ "cmirror-core 2 LVM-kt 100 " LEGS END, "Invalid log UUID or region size" },
-	{ "cmirror-disk 3 LVM-kt /dev/none 128 " LEGS END, "Cannot open the log device" },
-	{ "cmirror-disk 3 LVM-kt $KT_LEG1 128 " LEGS END, "Log device is also a leg" },
+	{ "cmirror-core 5 LVM-kt 100 images=2 ids=a,b logs=-,- " LEGS END, "Invalid log UUID or" },
+	{ "cmirror-disk 6 LVM-kt /dev/none 128 " STATES LEGS END, "Cannot open the log device" },
 	{ LOG "1 $KT_LEG0 0 " END, "Number of legs must be" },
 	{ LOG "9 $KT_LEG0 0 " END, "Number of legs must be" },
 	{ LOG "2 $KT_LEG0 0 $KT_LEG1", "Each leg needs a device and an offset" },
@@ -120,7 +120,8 @@ static void test_three_legs(struct kt *kt)
 {
 	const uint8_t none[1] = { 0 };
 
-	IS_INT(kt_sh(kt, "dmsetup create kt --table \"0 16376 cmirror " LOG
+	IS_INT(kt_sh(kt, "dmsetup create kt --table \"0 16376 cmirror cmirror-disk 6 LVM-kt "
+		     "$KT_LOG 128 images=3 ids=a,b,c,d logs=-,-,-,$LOG "
 		     "3 $KT_LEG0 0 $KT_LEG1 0 $KT_LEG1 16384 " END "\""), 0,
 	       "three legs, an offset and a short last region");
 	OK(kt_write(kt, 2, 0x32), "a write");

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* The target's writes and copies, in a table without leg states. */
+/* The target's writes and copies. */
 #include "test/kmod/kt.h"
 
 #include <signal.h>
-#include <stdlib.h>
 
 #define LONG_MS	kt_limit_ms(20000)
 #define CLAIM	0x500000001ull
@@ -32,17 +31,11 @@ static pid_t write_in_flight(struct kt *kt, uint32_t region, uint8_t byte)
 	return pid;
 }
 
-static void test_no_mark_ahead(struct kt *kt)
-{
-	OK(kt_put(17, 1) && kt_put(26, 1) && kt_put(100, 1), "three writes");
-	IS_U64(kt_look(kt)->mark_count, 3, "log format 1 marks nothing ahead");
-	OK(kt_legs_retry(kt) < 0, "and has no leg states");
-}
-
 static void test_slow_log(struct kt *kt)
 {
 	pid_t first, second;
 
+	OK(kt_put(17, 1), "a write");
 	IS_INT(kt_cover_hold(kt, "LOG"), 0, "the log stands still");
 	first = kt_write_start(60, 0x60);
 	IS_INT(kt_wait(kt, first, 300), -1, "a cold write waits");
@@ -55,7 +48,7 @@ static void test_slow_log(struct kt *kt)
 
 static void test_zeroes(struct kt *kt)
 {
-	OK(kt_put(2, 2) && kt_put(3, 3) && kt_put(90, 9), "data");
+	OK(kt_put(2, 2) && kt_put(3, 3) && kt_put(90, 9) && kt_put(100, 1), "data");
 	IS_INT(kt_sh(kt, "blkdiscard -f -o 128k -l 64k /dev/mapper/kt"), 0, "a discard");
 	OK(legs_have(2, 0) && legs_have(3, 3), "reaches both legs");
 	IS_INT(kt_disk_mark(120), 0, "a clean region");
@@ -139,20 +132,19 @@ static void test_write_fails(struct kt *kt)
 	pid_t pid;
 
 	kt_cover_set(kt, "LEG1", KT_ERROR_WRITES, 0);
-	kt_asked_reset(kt);
 	pid = kt_write_start(5, 0x55);
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, LONG_MS), "a failed write is reported");
-	OK(kt_look(kt)->failed_count == 1 && kt->look.failed[0] == 5, "with its region");
-	IS_INT(kt_wait(kt, pid, 300), -1, "and is not acknowledged");
-	IS_INT(kt_sh(kt, "dmsetup status kt | grep ' 127/128 1 AD '"), 0, "status shows the leg");
-	IS_INT(kt_dmsetup(kt, "suspend", "--nolockfs", "kt"), 0, "a flushing suspend");
-	IS_INT(kt_wait(kt, pid, LONG_MS), 1, "ends it with an error");
-	IS_INT(kt_dmsetup(kt, "resume", "kt", NULL), 0, "resume");
-	pid = kt_write_start(6, 0x66);
-	IS_INT(kt_wait(kt, pid, 300), -1, "another write waits");
+	IS_U64(kt_legs_await(kt, 2, 0)->failed_legs, 2, "a failed write is reported");
 	kt_cover_set(kt, "LEG1", KT_GOOD, 0);
+	IS_INT(kt_wait(kt, pid, 300), -1, "and is not acknowledged");
+	IS_INT(kt_disk_mark(5), 1, "its region is marked");
+	IS_INT(kt_sh(kt, "dmsetup status kt | grep ' 1 AD '"), 0, "status shows the leg");
+	kt_oos(kt, CMIRROR_OP_SET, 6);
+	kt_asked_reset(kt);
+	IS_INT(kmc_claim(kt->kmc, kt->luid, CLAIM, 6, 7, none, 0), 0, "a claim of another region");
+	OK(kt_pump(kt, CMIRROR_ASK_COPIED, kt_bound_ms(1000)), "ends at once");
+	IS_INT(kt_look(kt)->copied[0].bits[0], 0, "a node with a failed leg copies nothing");
 	IS_INT(kt_reload(kt, false), 0, "a new table");
-	OK(!kt_wait(kt, pid, LONG_MS) && legs_have(6, 0x66), "writes it to both legs");
+	OK(!kt_wait(kt, pid, LONG_MS) && legs_have(5, 0x55), "does the write on both legs");
 }
 
 /* G10: dm-mirror forgets a copy that waits for a write when a flush fails, and never suspends. */
@@ -168,7 +160,7 @@ static void test_flush_fails_before_copy(struct kt *kt)
 	flush = kt_fsync_start();
 	(void)kt_pump(kt, 0, 300);
 	IS_INT(kt_cover_release(kt, "LEG1"), 0, "the leg goes on");
-	OK(kt_pump(kt, CMIRROR_ASK_FAILED, LONG_MS), "a failed flush is reported");
+	IS_U64(kt_legs_await(kt, 1, 0)->failed_legs, 1, "a failed flush is reported");
 	IS_INT(kt_wait(kt, flush, 300), -1, "and is not acknowledged");
 	OK(kt_pump(kt, CMIRROR_ASK_COPIED, LONG_MS), "the claim comes to an end");
 	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
@@ -179,14 +171,12 @@ static void test_flush_fails_before_copy(struct kt *kt)
 int main(void)
 {
 	static const char *const devices[] = { "LOG", "LEG0", "LEG1" };
-	struct kt kt = { .sticky_ms = 600000 };
+	struct kt kt = { .sticky_ms = 600000, .holds_legs = true };
 
-	setenv("KT_FORMAT", "1", 1);
 	kt_bind(&kt);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(devices); i++)
 		kt_cover(&kt, devices[i]);
 	IS_INT(kt_create(&kt, false), 0, "create");
-	test_no_mark_ahead(&kt);
 	test_slow_log(&kt);
 	test_zeroes(&kt);
 	test_zeroes_rejected(&kt);

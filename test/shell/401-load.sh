@@ -22,7 +22,9 @@ done
 # A table that names the type is enough. It is refused, for there is no daemon, and with a reason.
 dmesg -C
 legs='2 /dev/ubdb 0 /dev/ubdc 0 1 handle_errors'
-for log in 'cmirror-disk 3 LVM-kt /dev/ubda 128' 'cmirror-core 2 LVM-kt 128'; do
+number=$(stat -Lc %Hr:%Lr /dev/ubda)
+for log in "cmirror-disk 6 LVM-kt $number 128 images=2 ids=a,b,c logs=-,-,$number" \
+	'cmirror-core 5 LVM-kt 128 images=2 ids=a,b logs=-,-'; do
 	! dmsetup create kt --table "0 8192 cmirror $log $legs" 2> /dev/null ||
 		die "$log: a mirror without cmirrord"
 	loaded || die "$log: a table has not loaded it"

@@ -10,10 +10,11 @@
  *
  * After the message "bad SECTOR", all reads of that sector fail until it is written. Debian's
  * kernels for real machines lack dm-dust. After "only N", all but the N-th of the bios that would
- * fail pass.
+ * fail pass. After "fill BYTE", the reads that pass get that byte at once, in the submitter.
  */
 #include <linux/bitmap.h>
 #include <linux/device-mapper.h>
+#include <linux/highmem.h>
 #include <linux/module.h>
 #include <linux/slab.h>
 
@@ -25,6 +26,7 @@ struct reject {
 	unsigned long *bad;	/* one bit per sector */
 	u32 only;		/* 0: all fail */
 	atomic_t seen;
+	u8 fill;		/* 0: reads go to the device */
 };
 
 static int reject_ctr(struct dm_target *ti, unsigned int argc, char **argv)
@@ -70,6 +72,8 @@ static int reject_message(struct dm_target *ti, unsigned int argc, char **argv, 
 		return -EINVAL;
 	if (!strcmp(argv[0], "only"))
 		reject->only = number;
+	else if (!strcmp(argv[0], "fill"))
+		reject->fill = number;
 	else if (!strcmp(argv[0], "bad") && number < ti->len)
 		set_bit(number, reject->bad);
 	else
@@ -88,6 +92,16 @@ static bool is_rejected(struct reject *reject, struct bio *bio, sector_t start, 
 	       (!reject->only || atomic_inc_return(&reject->seen) == reject->only);
 }
 
+static void read_fill(struct bio *bio, u8 byte)
+{
+	struct bvec_iter iter;
+	struct bio_vec vec;
+
+	bio_for_each_segment(vec, bio, iter)
+		memset_page(vec.bv_page, vec.bv_offset, byte, vec.bv_len);
+	bio_endio(bio);
+}
+
 static int reject_map(struct dm_target *ti, struct bio *bio)
 {
 	struct reject *reject = ti->private;
@@ -97,6 +111,10 @@ static int reject_map(struct dm_target *ti, struct bio *bio)
 	if (is_rejected(reject, bio, start, end)) {
 		bio->bi_status = reject->status;
 		bio_endio(bio);
+		return DM_MAPIO_SUBMITTED;
+	}
+	if (reject->fill && bio_op(bio) == REQ_OP_READ) {
+		read_fill(bio, reject->fill);
 		return DM_MAPIO_SUBMITTED;
 	}
 	for (sector = start; bio_op(bio) == REQ_OP_WRITE && sector < end; sector++)
