@@ -35,8 +35,8 @@ first_index() {
 # Two values of CM_SEED never have a simulator seed in common.
 seeds_run() {
 	local options start=$((10#$CM_SEED * 1000))
-	for options in '--client '{stock,mixed,target,'mixed --admin','mixed --core'} \
-		'--format 2 --client '{stock,mixed,target} --{move,first-copy}' --client mixed'; do
+	for options in '--client '{stock,mixed,target,'mixed --admin','target --core'} \
+		--{move,first-copy,core,'core --move'}' --client mixed'; do
 		# shellcheck disable=SC2086 # options are words
 		all_one "sim $options --seeds 20 --start $start" \
 			"$build/test/sim/sim" $options --seeds 20 --start $start

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* arrays.c - the storage of a mirror with log format 2, and which node can use which array. */
+/* arrays.c - a mirror's storage, and which node can use which array. */
 #include "test/sim/degraded.h"
 
 #include <errno.h>
@@ -27,8 +27,8 @@ void arrays_draw(struct sim *s)
 	set->images = set->logs = leg_bit(images) - 1;
 	if (s->opts.is_core) {
 		set->logs = 0;
-	} else if (sim_chance(s, 2)) {
-		if (sim_chance(s, 3))
+	} else if (s->small || sim_chance(s, 2)) {	/* a small world has a single log */
+		if (s->small || sim_chance(s, 3))
 			set->logs = 0;
 		set->logs |= leg_bit(set->count++);
 	}
@@ -70,11 +70,8 @@ uint32_t leg_draw(struct sim *s, uint32_t legs)
 
 bool array_fails(const struct sim_node *nd, uint32_t leg, bool is_write)
 {
-	const struct array *array;
+	const struct array *array = &nd->s->degraded->array[leg];
 
-	if (!nd->s->degraded)
-		return false;
-	array = &nd->s->degraded->array[leg];
 	return (is_write ? array->no_writes : array->no_reads) >> nd->nr & 1;
 }
 
@@ -149,7 +146,7 @@ uint32_t arrays_take_errors(struct sim *s, uint32_t legs)
 {
 	uint32_t owed = 0;
 
-	for_each_leg(leg, s->degraded ? legs : 0) {
+	for_each_leg(leg, legs) {
 		owed |= (uint32_t)s->degraded->array[leg].owes_error << leg;
 		s->degraded->array[leg].owes_error = false;
 	}

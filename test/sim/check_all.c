@@ -13,11 +13,13 @@ static bool is_live(const struct sim_mirror *m)
 	return m->is_used && m->nd && m->nd->is_up;
 }
 
-/* Do legs fail in this scenario? Then others hear of it a moment later. */
+/* Can a leg have failed? Then others hear of it a moment later. */
 static bool legs_fail(const struct sim *s)
 {
-	return s->degraded || s->opts.class >= CLASS_LEGS ||
-	       (s->small && sim_small_has_leg_acts(s));
+	for_each_leg(leg, leg_set_all(&s->set))
+		if (s->degraded->array[leg].outages)
+			return true;
+	return s->opts.class >= CLASS_LEGS;
 }
 
 /* ---- what the legs are like ---- */
@@ -30,46 +32,12 @@ void check_legs_stale(struct sim *s)
 static const struct sim_legs_view *legs_look(struct sim *s)
 {
 	struct sim_legs_view *v = &s->legs;
-	uint32_t b;
 
-	if (v->is_fresh)
-		return v;
-	v->is_fresh = true;
-	if (s->degraded) {
+	if (!v->is_fresh) {
+		v->is_fresh = true;
 		v->differ = check_starts(s);
-		return v;
 	}
-	v->differ = 0;
-	v->at_risk = s->legw_regions;
-	for (b = 0; b < s->block_count; b++) {
-		uint64_t bit = 1ull << b / SIM_PER_REGION;
-
-		if (s->leg[0].cur[b] != s->leg[1].cur[b])
-			v->differ |= bit;
-		if (s->leg[0].cur_n[b] != s->leg[0].dur_n[b] ||
-		    s->leg[1].cur_n[b] != s->leg[1].dur_n[b])
-			v->at_risk |= bit;
-	}
-	v->at_risk |= v->differ;
 	return v;
-}
-
-/* I2: a region whose legs differ, or may after a loss of power, is dirty on disk. */
-static void check_disk_truth(struct sim *s, const struct sim_legs_view *v)
-{
-	const struct sim_truth *t;
-	uint64_t bad;
-
-	if (s->opts.is_core || s->degraded)	/* check_starts() has done it */
-		return;
-	t = check_truth(s);
-	/* What no node could read may be copied though it was clean (check_issue()). */
-	bad = (s->result->mark[MARK_pages_damaged] ? v->differ : v->at_risk) & ~t->dirty;
-	if (bad)
-		sim_fail(s, t->classic.kind == DISK_CLASSIC_VALID ? "I7" : "I2",
-			 "region %d is clean on disk, but its legs %s", __builtin_ctzll(bad),
-			 bad & v->differ ? "differ" : bad & s->legw_regions ?
-			 "are being written" : "were not flushed");
 }
 
 /* Regions that a slot on disk owns whose owner's kernel is dead. */
@@ -103,9 +71,6 @@ static uint64_t held(const struct sim *s)
 	uint64_t mask = 0;
 	uint32_t i, k, r;
 
-	for (i = 0; i < s->node_count; i++)
-		for (k = 0; k < 2; k++)
-			mask |= sim_target_failed_writes(&s->node[i].mirror[k]);
 	for (i = 0; i < s->node_count; i++)
 		for (k = 0; k < 2; k++)
 			for (r = 0; r < s->region_count && is_live(&s->node[i].mirror[k]); r++)
@@ -171,7 +136,7 @@ static void check_balanced(struct sim *s, const struct sim_legs_view *v)
 		for (b = 0; regions && b < s->block_count; b++)
 			if (regions >> b / SIM_PER_REGION & 1 && !s->block[b].locked_by &&
 			    check_block_differs(s, b, module_readable(&nd->mirror[nd->live]) &
-							      ~arrays_lossy(s)))
+							      ~s->degraded->lossy))
 				sim_fail(s, "I20", "node %u may read block %u from unequal legs",
 					 nd->nr + 1, b);
 	}
@@ -491,7 +456,6 @@ void check_all(struct sim *s)
 {
 	const struct sim_legs_view *v = legs_look(s);
 
-	check_disk_truth(s, v);
 	if (!s->failed)
 		check_known(s, v);
 	if (!s->failed)

@@ -18,8 +18,7 @@ void check_truth_stale(struct sim *s, uint32_t leg, uint32_t page_nr)
 	struct sim_log *log = s->log[leg];
 	uint32_t i;
 
-	if (s->degraded)
-		check_log_changed(s, leg, page_nr);
+	check_log_changed(s, leg, page_nr);
 	log->truth.is_fresh = false;
 	log->map[page_nr].is_fresh = false;
 	for (i = 0; i < 2; i++)
@@ -143,7 +142,7 @@ const struct sim_truth *check_truth_of(struct sim *s, uint32_t leg)
 
 const struct sim_truth *check_truth(struct sim *s)
 {
-	return check_truth_of(s, s->degraded ? check_current_log(s) : 0);
+	return check_truth_of(s, check_current_log(s));
 }
 
 bool check_sb_is_good(struct sim *s, uint32_t leg, uint32_t copy)

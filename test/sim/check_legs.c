@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * check_legs.c - the invariants of log format 2.
+ * check_legs.c - the invariants of the leg states.
  *
  * Power may fail after any event, and the next activation may see any subset of the arrays. The
  * checks therefore apply to every start that the leg records and witnesses would allow.
@@ -19,6 +19,11 @@ void check_starts_stale(struct sim *s)
 	check_legs_stale(s);
 }
 
+static const uint8_t *record_page(const struct sim *s, uint32_t leg, uint32_t place)
+{
+	return s->log[leg]->page[leg_record_off(&s->geom, place) / DISK_PAGE_BYTES];
+}
+
 void check_log_changed(struct sim *s, uint32_t leg, uint32_t page_nr)
 {
 	struct leg_record *newest = &s->degraded->array[leg].record;
@@ -28,12 +33,9 @@ void check_log_changed(struct sim *s, uint32_t leg, uint32_t page_nr)
 	if (!is_leg_record(s, (uint64_t)page_nr * DISK_PAGE_BYTES))
 		return;
 	*newest = (struct leg_record){ .count = 0 };
-	for (uint32_t place = 0; place < 2; place++) {
-		const uint8_t *page = s->log[leg]->mem + leg_record_off(&s->geom, place);
-
-		if (!leg_record_decode(page, SIM_UUID, newest))
+	for (uint32_t place = 0; place < 2; place++)
+		if (!leg_record_decode(record_page(s, leg, place), SIM_UUID, newest))
 			break;
-	}
 	if (states->committed & ~states->live)
 		sim_mark(s, MARK_provisional_records);
 	sim_trace(s, NULL, "RECORD %llu on log %u: live 0x%x current 0x%x committed 0x%x",
@@ -72,10 +74,9 @@ static bool start_judge(const struct sim *s, struct legs_survey *survey, struct 
 static void copy_survey(const struct sim *s, uint32_t leg, struct legs_survey *survey)
 {
 	for (uint32_t place = 0; place < 2; place++) {
-		const uint8_t *page = s->log[leg]->mem + leg_record_off(&s->geom, place);
 		struct leg_record record;
 
-		if (!leg_record_decode(page, SIM_UUID, &record))
+		if (!leg_record_decode(record_page(s, leg, place), SIM_UUID, &record))
 			legs_survey_add_place(survey, &s->set, leg, place, &record);
 	}
 }
@@ -165,11 +166,12 @@ static uint64_t regions_differing(const struct sim *s, uint32_t legs)
 	return regions;
 }
 
+/* What no node could read may be copied although it was clean. */
 static uint64_t regions_at_risk(const struct sim *s, uint32_t legs)
 {
 	uint64_t regions = regions_differing(s, legs);
 
-	if (s->result->mark[MARK_pages_damaged] || !legs_are_several(legs))	/* as for I2 */
+	if (s->result->mark[MARK_pages_damaged] || !legs_are_several(legs))
 		return regions;
 	for_each_leg(leg, legs)
 		regions |= regions_unequal(s, s->leg[leg].cur, s->leg[leg].dur);
@@ -279,7 +281,7 @@ uint64_t check_starts(struct sim *s)
 
 void check_source_used(struct sim *s, uint32_t leg)
 {
-	if (!s->degraded || s->degraded->source == leg)
+	if (s->degraded->source == leg)
 		return;
 	s->degraded->source = leg;
 	s->degraded->source_epoch++;
@@ -313,7 +315,7 @@ void check_copy_needed(const struct sim_mirror *m, uint32_t region)
 {
 	struct sim *s = m->nd->s;
 
-	if (s->degraded && s->degraded->needless_copies >> region & 1)
+	if (s->degraded->needless_copies >> region & 1)
 		sim_fail(s, "I27", "node %u copies region %u, which was never written",
 			 m->nd->nr + 1, region);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* clvmd_legs.c - what clvmd does for log format 2: pin.c, reload.c, witnesses and probing. */
+/* clvmd_legs.c - what clvmd does for the leg states: pin.c, reload.c, witnesses and probing. */
 #include "test/sim/degraded.h"
 
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * degraded.h - the simulator's parts for log format 2 (doc/internals/degraded.md).
+ * degraded.h - the simulator's parts for the leg states (doc/internals/degraded.md).
  *
  * Array i holds leg i and the log copy beside it. Arguments named @legs or @nodes are masks.
  */
@@ -100,24 +100,18 @@ static inline bool is_scripted(const struct sim *s)
 /* A stray error may cost a leg, so there is none while a particular outcome is expected. */
 static inline bool is_undisturbed(const struct sim *s)
 {
-	return s->degraded && (is_scripted(s) || s->is_healing);
+	return is_scripted(s) || s->is_healing;
 }
 
 static inline bool is_leg_record(const struct sim *s, uint64_t off)
 {
-	return s->degraded &&
-	       (off == leg_record_off(&s->geom, 0) || off == leg_record_off(&s->geom, 1));
+	return off == leg_record_off(&s->geom, 0) || off == leg_record_off(&s->geom, 1);
 }
 
 /* Those whose contents decide a start: the log copies, or with a core log the metadata. */
 static inline uint32_t arrays_with_record(const struct sim *s)
 {
 	return s->set.logs ?: s->set.images;
-}
-
-static inline uint32_t arrays_lossy(const struct sim *s)
-{
-	return s->degraded ? s->degraded->lossy : 0;
 }
 
 /* ---- arrays.c ---- */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* host_legs.c - what cmirrord does around the core for log format 2. */
+/* host_legs.c - what cmirrord does around the core for the leg states. */
 #include "test/sim/degraded.h"
 
 #include <errno.h>
@@ -21,7 +21,7 @@ struct leg_domains host_domains(const struct sim_node *nd)
 {
 	struct sim *s = nd->s;
 	struct leg_domains domains = { .preferred = (uint32_t)(s->opts.seed % 3) };
-	bool is_wrong = s->degraded && !is_scripted(s) && s->opts.seed % 2;
+	bool is_wrong = !is_scripted(s) && s->opts.seed % 2;
 
 	for_each_leg(leg, s->set.images)
 		domains.of[leg] = is_wrong ? (uint32_t)sim_rand(s, 4) : 1 + leg % 2;
@@ -37,6 +37,7 @@ struct sim_ev *log_after(struct sim_node *nd, uint64_t delay_us,
 
 	ev->node = nd->nr;
 	ev->b = nd->log_gen;
+	sim_chan(ev, CHAN_CLVMD, nd->nr);
 	return ev;
 }
 
@@ -192,7 +193,7 @@ void host_legs_observe(struct sim_node *nd)
 	uint64_t old_gen = now->gen;
 	struct sim *s = nd->s;
 
-	if (!s->degraded || !nd->log)
+	if (!nd->log)
 		return;
 	move_observe(nd);
 	cml_legs_status(nd->log, &nd->legs);

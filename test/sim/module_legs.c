@@ -59,7 +59,7 @@ void module_legs_set(struct sim_mirror *m, const struct kmod_legs *legs)
 	sim_trace(s, m->nd, "module: written 0x%x current 0x%x joining 0x%x retry 0x%x%s",
 		  legs->written, legs->current, legs->joining, legs->retry,
 		  legs->keep_marks ? ", keeps marks" : "");
-	if (!s->degraded || (legs->current | legs->joining) & ~legs->written ||
+	if ((legs->current | legs->joining) & ~legs->written ||
 	    !(legs->current & s->set.images) || !(legs->written & arrays_with_record(s))) {
 		sim_fail(s, "kernel", "node %u: invalid masks in LEGS", m->nd->nr + 1);
 		return;
@@ -131,8 +131,6 @@ uint32_t module_readable(const struct sim_mirror *m)
 	struct sim *s = m->nd->s;
 	uint32_t legs = m->km.legs.current;
 
-	if (!s->degraded)
-		return s->set.images;
 	if (legs != m->km.legs.written && sim_mutant(s, MUT_READ_STALE_LEG, 1))
 		legs = m->km.legs.written;
 	return legs & s->set.images & ~m->km.failed_legs;
@@ -140,9 +138,8 @@ uint32_t module_readable(const struct sim_mirror *m)
 
 bool module_may_copy(const struct sim_mirror *m)
 {
-	return !m->nd->s->degraded ||
-	       (m->nd->has_daemon && !(m->km.failed_legs & table_written(m)) &&
-		legs_are_several(table_written(m)));
+	return m->nd->has_daemon && !(m->km.failed_legs & table_written(m)) &&
+	       legs_are_several(table_written(m));
 }
 
 /* ---- the slot page ---- */
@@ -158,7 +155,7 @@ void module_page_submit(struct sim_mirror *m)
 	struct sim *s = m->nd->s;
 	struct sim_kmod *km = &m->km;
 
-	km->page_legs = s->degraded ? s->set.logs & km->legs.written : s->set.logs;
+	km->page_legs = s->set.logs & km->legs.written;
 	if (!km->page_legs)
 		sim_fail(s, "kernel", "node %u: START came before LEGS", m->nd->nr + 1);
 	if (sim_mutant(s, MUT_PAGE_TO_ONE_LOG, 1))
@@ -179,8 +176,7 @@ bool module_page_done(struct sim_mirror *m, uint32_t leg, int result)
 	km->page_left &= ~leg_bit(leg);
 	if (km->page_left)
 		return false;
-	if (m->nd->s->degraded)
-		km->page_legs = m->nd->s->set.logs & km->legs.written;
+	km->page_legs = m->nd->s->set.logs & km->legs.written;
 	km->page_errors &= km->page_legs;
 	if (km->page_errors != km->page_legs)
 		module_legs_failed(m, km->page_errors);

@@ -123,7 +123,7 @@ bool move_is_skipping(const struct sim *s)
 /* In class "legs", cmirrord is slow: it may learn of an error and a frozen range together. */
 uint64_t move_news_delay_us(struct sim *s)
 {
-	if (s->opts.class != CLASS_LEGS || !s->degraded || s->is_healing || !move_is_skipping(s))
+	if (s->opts.class != CLASS_LEGS || s->is_healing || !move_is_skipping(s))
 		return 0;
 	return sim_rand(s, 200 * US_MS);
 }

@@ -1,199 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * scenarios.c - scripted failures of a healthy mirror with log format 2.
+ * scenarios.c - scripted failures of a healthy mirror.
  *
  * Random faults only show that the mirror recovers afterwards. A script also checks what must
- * happen while the fault lasts. Each function that waits returns false if the run is over.
+ * happen while the fault lasts.
  */
-#include "test/sim/degraded.h"
+#include "test/sim/script.h"
 
 #include "lib/core/cml_int.h"
 
-#define POLL_US		(100 * US_MS)
-#define PROGRESS_MAX_US	(40 * US_S)	/* with fencing, and requests that the kernel repeats */
-#define HEAL_MAX_US	(300 * US_S)
 #define BUSY_REGIONS	4u		/* as many as the target marks together */
-
-/* What each of some nodes must reach. */
-struct goal {
-	const char *rule, *text;
-	bool (*is_reached)(const struct sim_node *nd, uint64_t arg);
-	uint64_t limit_us;
-};
-
-static bool has_written_since(const struct sim_node *nd, uint64_t since_us)
-{
-	return nd->acked_since_us > since_us;
-}
-
-static bool has_dropped_any(const struct sim_node *nd, uint64_t legs)
-{
-	return nd->legs.states.gen && nd->legs.is_committed && legs & ~nd->legs.states.live;
-}
-
-static bool has_live(const struct sim_node *nd, uint64_t legs)
-{
-	return !(legs & ~nd->legs.states.live);
-}
-
-static bool has_diverged(const struct sim_node *nd, uint64_t legs)
-{
-	return nd->legs.states.diverged == legs;
-}
-
-static bool has_kept_one_site(const struct sim_node *nd, uint64_t images)
-{
-	uint64_t current = nd->legs.states.current & images;
-
-	return current && nd->legs.is_committed && (!(current & 0x5) || !(current & 0x2));
-}
-
-static bool is_healthy(const struct sim_node *nd, uint64_t legs)
-{
-	return nd->app_runs && !nd->is_ctl_busy && host_legs_are(nd, (uint32_t)legs) &&
-	       !cml_oos_count(nd->log, 0, nd->s->region_count);
-}
-
-static bool has_tried(const struct sim_node *nd, uint64_t unused)
-{
-	(void)unused;
-	return nd->refusal || nd->app_runs;
-}
-
-static bool is_inactive(const struct sim_node *nd, uint64_t unused)
-{
-	(void)unused;
-	return nd->live < 0 && !nd->is_ctl_busy && !nd->legs.states.gen;
-}
-
-static bool has_joined(const struct sim_node *nd, uint64_t unused)
-{
-	(void)unused;
-	return nd->has_daemon && nd->has_node_lock;
-}
-
-static bool has_no_witness(const struct sim_node *nd, uint64_t unused)
-{
-	(void)unused;
-	return !node_has_witness(nd);
-}
-
-static bool has_no_other_log(const struct sim_node *nd, uint64_t unused)
-{
-	(void)unused;
-	return nd->has_daemon &&
-	       cmn_proxy_count(nd->cmn) == (cmn_proxy_summary(nd->cmn, SIM_UUID) != NULL);
-}
-
-static bool sees_marks(const struct sim_node *nd, uint64_t legs)
-{
-	return metadata_newest(nd->s, arrays_readable(nd)).marked == legs;
-}
-
-static bool is_loss_committed(const struct sim_node *nd, uint64_t unused)
-{
-	(void)unused;
-	return !nd->s->degraded->lossy;
-}
-
-static const struct goal notices = { "I36", "fail the leg", is_loss_committed, HEAL_MAX_US };
-static const struct goal purges = { "I13", "delete its witness", has_no_witness, HEAL_MAX_US };
-static const struct goal forgets = { "I13", "forget ended logs", has_no_other_log, HEAL_MAX_US };
-static const struct goal marks = { "I13", "update the marks", sees_marks, HEAL_MAX_US };
-static const struct goal joins = { "I13", "join the cluster", has_joined, HEAL_MAX_US };
-static const struct goal writes = { "I25", "write", has_written_since, PROGRESS_MAX_US };
-static const struct goal drops = { "I25", "drop the leg", has_dropped_any, PROGRESS_MAX_US };
-static const struct goal decides = { "I24", "keep one site", has_kept_one_site, PROGRESS_MAX_US };
-static const struct goal takes_back = { "I25", "take the leg back", has_live, PROGRESS_MAX_US };
-static const struct goal shuts_out = { "I26", "see the divergence", has_diverged, PROGRESS_MAX_US };
-static const struct goal heals = { "I13", "have all legs in sync", is_healthy, HEAL_MAX_US };
-static const struct goal tries = { "I26", "start or refuse", has_tried, PROGRESS_MAX_US };
-static const struct goal leaves = { "I14", "deactivate", is_inactive, PROGRESS_MAX_US };
-
-static bool await(struct sim *s, uint32_t nodes, const struct goal *goal, uint64_t arg)
-{
-	uint64_t until_us = s->now_us + goal->limit_us;
-
-	sim_trace(s, NULL, "EXPECTS nodes 0x%x to %s", nodes, goal->text);
-	for (uint32_t nr = 0; nr < s->node_count; nr++) {
-		while (nodes >> nr & 1 && !goal->is_reached(&s->node[nr], arg)) {
-			if (s->now_us > until_us)
-				sim_fail(s, goal->rule, "node %u does not %s within %llu s", nr + 1,
-					 goal->text, (unsigned long long)(goal->limit_us / US_S));
-			if (s->failed || !sim_run_until(s, s->now_us + POLL_US))
-				return false;
-		}
-	}
-	return !s->failed;
-}
-
-static bool linger(struct sim *s)
-{
-	return sim_run_until(s, s->now_us + sim_rand(s, (sim_chance(s, 5) ? 8 : 1) * US_S));
-}
-
-static bool await_degraded(struct sim *s, uint32_t nodes, uint32_t leg)
-{
-	return await(s, nodes, &drops, leg_bit(leg)) && await(s, nodes, &writes, s->now_us) &&
-	       linger(s);
-}
-
-static bool await_healthy(struct sim *s)
-{
-	return await(s, ALL_NODES, &heals, leg_set_all(&s->set));
-}
-
-static void boot_at(struct sim *s, uint32_t nodes, uint64_t at_us)
-{
-	for (uint32_t nr = 0; nr < s->node_count; nr++)
-		if (nodes >> nr & 1)
-			s->node[nr].boot_at_us = at_us + sim_rand(s, US_S);
-}
-
-static void keep_off(struct sim *s, uint32_t nodes)
-{
-	boot_at(s, nodes, UINT64_MAX / 2);
-}
-
-static void want_active(struct sim *s, uint32_t nodes)
-{
-	for (uint32_t nr = 0; nr < s->node_count; nr++) {
-		s->node[nr].wants_active = nodes >> nr & 1;
-		s->node[nr].refusal = LEG_REFUSAL_NONE;
-	}
-}
-
-/* Afterwards no node has the mirror, and all are up. */
-static bool stop_all(struct sim *s)
-{
-	want_active(s, 0);
-	if (sim_chance(s, 3))
-		return await(s, ALL_NODES, &leaves, 0);
-	sim_power_loss(s);
-	boot_at(s, ALL_NODES, s->now_us);
-	return sim_run_until(s, s->now_us + 2 * US_S);
-}
-
-static bool await_refusal(struct sim *s, uint32_t nr, enum leg_refusal expected)
-{
-	want_active(s, 1u << nr);
-	if (!await(s, 1u << nr, &tries, 0))
-		return false;
-	if (s->node[nr].refusal != expected)
-		sim_fail(s, "I26", "the activation on node %u ends with refusal %d, not %d", nr + 1,
-			 s->node[nr].refusal, expected);
-	want_active(s, 0);
-	return await(s, ALL_NODES, &leaves, 0);
-}
-
-static void show_only(struct sim *s, uint32_t legs)
-{
-	arrays_return(s, legs);
-	for_each_leg(leg, leg_set_all(&s->set) & ~legs)
-		array_lose(s, leg, ALL_NODES);
-}
-
-/* ---- the scripts ---- */
 
 static bool maintenance(struct sim *s, uint32_t leg)
 {
@@ -272,21 +88,6 @@ static bool outage_with_restore(struct sim *s, uint32_t leg)
 	s->app_blocks /= 2;
 	return sim_run_until(s, s->now_us + sim_rand(s, 4ULL * s->cfg.sticky_ms * US_MS)) &&
 	       lose_to_snapshot(s, leg);
-}
-
-static void daemon_restart(struct sim_node *nd, uint64_t after_us)
-{
-	if (nd->s->opts.is_core)
-		nd->s->degraded->needless_copies = 0;
-	sim_daemon_kill(nd);
-	nd->daemon_at_us = nd->s->now_us + after_us;
-}
-
-static void daemons_restart(struct sim *s, uint32_t nodes, uint64_t after_us)
-{
-	for (uint32_t nr = 0; nr < s->node_count; nr++)
-		if (nodes >> nr & 1)
-			daemon_restart(&s->node[nr], after_us);
 }
 
 /* The commit waits for a cmirrord whose join waits for log writes. */
@@ -404,11 +205,6 @@ static bool guest_isolated(struct sim *s, uint32_t leg)
 	if (sim_chance(s, 3))
 		daemon_restart(&s->node[1], sim_rand(s, US_S));
 	return sim_run_until(s, s->now_us + 15 * US_S);
-}
-
-static bool pause_s(struct sim *s, uint64_t seconds)
-{
-	return sim_run_until(s, s->now_us + seconds * US_S);
 }
 
 /* Node 2 is away when the other daemons end, and returns before they do. */
@@ -538,14 +334,6 @@ static bool split(struct sim *s)
 	return await(s, winners, &writes, s->now_us) && linger(s);
 }
 
-static bool start_without(struct sim *s, uint32_t leg)
-{
-	show_only(s, leg_set_all(&s->set) & ~leg_bit(leg));
-	want_active(s, ALL_NODES);
-	sim_mark(s, MARK_degraded_starts);
-	return await_degraded(s, ALL_NODES, leg);
-}
-
 /* Only node 2 runs without @leg, so only its witness knows that the leg is stale. */
 static bool restart_unwitnessed(struct sim *s, uint32_t leg)
 {
@@ -564,7 +352,7 @@ static bool restart_unwitnessed(struct sim *s, uint32_t leg)
 }
 
 /* Node 2 cannot store the failure of @leg. */
-static bool restart_read_only(struct sim *s, uint32_t leg)
+bool restart_read_only(struct sim *s, uint32_t leg)
 {
 	uint32_t nodes = sim_chance(s, 4) ? 3 : 2;
 
@@ -661,17 +449,6 @@ static bool restart_after_shutdown(struct sim *s, uint32_t leg)
 	array_lose(s, leg, sim_chance(s, 2) ? up : ~up);
 	s->node[0].wants_active = sim_chance(s, 2);
 	return pause_s(s, 15);
-}
-
-static bool start_forced(struct sim *s, uint32_t leg)
-{
-	sim_mark(s, MARK_forced_starts);
-	s->node[0].force = leg_bit(leg);
-	want_active(s, 1);
-	if (!await(s, 1, &writes, s->now_us))
-		return false;
-	s->node[0].force = 0;
-	return linger(s);
 }
 
 /* The administrator runs the stale @leg, and later has it overwrite the others. */
@@ -849,12 +626,6 @@ static void lv_set_removed(struct sim *s, uint32_t legs, bool is_removed)
 	metadata_commit(s, legs, metadata);
 }
 
-static bool deactivate(struct sim *s)
-{
-	want_active(s, 0);
-	return await(s, ALL_NODES, &leaves, 0);
-}
-
 /* A node that was down deletes its witness later. vgcfgrestore then brings the LV back. */
 static bool removal_complete(struct sim *s, uint32_t leg)
 {
@@ -961,7 +732,7 @@ static bool mark_alone(struct sim *s, uint32_t leg)
 }
 
 /* The marks lag behind the leg states, so they are wrong both ways. */
-static bool marks_lag(struct sim *s)
+bool marks_lag(struct sim *s)
 {
 	for (uint32_t round = 0; round < 4; round++) {
 		uint32_t leg = leg_draw(s, s->set.images);
@@ -994,260 +765,6 @@ static bool metadata(struct sim *s, uint32_t leg)
 		return marks_lag(s);
 	return sim_chance(s, 6) ? marks_lag(s) :
 				  scripts[sim_rand(s, CM_ARRAY_COUNT(scripts))](s, leg);
-}
-
-/* ---- core logs ---- */
-
-static bool has_resumed(const struct sim_node *nd, uint64_t unused)
-{
-	(void)unused;
-	return !nd->has_vg_worker && !nd->is_ctl_busy;
-}
-
-static bool is_suspended(const struct sim_node *nd, uint64_t unused)
-{
-	(void)unused;
-	return nd->is_suspended && !nd->legs.states.gen;
-}
-
-static bool is_asking(const struct sim_node *nd, uint64_t unused)
-{
-	(void)unused;
-	return nd->legs.marks_ask;
-}
-
-static const struct goal resumes = { "I13", "resume", has_resumed, HEAL_MAX_US };
-static const struct goal suspends = { "I13", "suspend", is_suspended, PROGRESS_MAX_US };
-static const struct goal asks = { "I13", "ask for the marks", is_asking, PROGRESS_MAX_US };
-
-static void clvmd_stop(struct sim *s, uint32_t nr, uint64_t for_us)
-{
-	s->node[nr].log_fails_until_us = s->now_us + for_us;
-}
-
-/* Only the first leg is known to have the data, so the mirror starts without any other one. */
-static bool core_start_without(struct sim *s, uint32_t leg)
-{
-	if (!await(s, 1, &marks, 0) || !stop_all(s))
-		return false;
-	if (leg)
-		return start_without(s, leg);
-	show_only(s, s->set.images & ~leg_bit(0));
-	if (!await_refusal(s, 0, LEG_REFUSAL_STALE))
-		return false;
-	s->degraded->is_forced = true;
-	s->degraded->overruled = leg_bit(0);
-	check_starts_stale(s);
-	if (!start_forced(s, 1))
-		return false;
-	arrays_return(s, s->set.images);
-	if (!pause_s(s, 5) || !await(s, 1, &shuts_out, leg_bit(0)))
-		return false;
-	host_online(s->node, leg_bit(0));
-	return true;
-}
-
-/* The nodes @up drop the first leg, whose array then has the only visible metadata. */
-static bool core_first_leg_stale(struct sim *s, uint32_t up)
-{
-	want_active(s, up);
-	if (!await(s, ~up, &leaves, 0) || !await(s, 1, &marks, 0))
-		return false;
-	array_lose(s, 0, ALL_NODES);
-	return await_degraded(s, up, 0) && stop_all(s) && await(s, ALL_NODES, &joins, 0);
-}
-
-/* The other arrays vanish after the pin, but before clvmd reads the marks. */
-static bool core_late_loss(struct sim *s)
-{
-	if (!core_first_leg_stale(s, 2))
-		return false;
-	arrays_return(s, s->set.images);
-	clvmd_stop(s, 0, HEAL_MAX_US);
-	want_active(s, 1);
-	if (!await(s, 1, &asks, 0))
-		return false;
-	show_only(s, leg_bit(0));
-	clvmd_stop(s, 0, 0);
-	return await_refusal(s, 0, LEG_REFUSAL_STALE);
-}
-
-/* Node 1 keeps the witness of an earlier run without the second leg, which may have run longer. */
-static bool core_old_witness(struct sim *s)
-{
-	if (!await(s, 1, &marks, 0) || !deactivate(s))
-		return false;
-	array_lose(s, 1, ALL_NODES);
-	want_active(s, 1);
-	if (!await_degraded(s, 1, 1) || !deactivate(s))
-		return false;
-	arrays_return(s, s->set.images);
-	want_active(s, 2);
-	if (!await(s, 2, &heals, s->set.images) || !core_first_leg_stale(s, 2))
-		return false;
-	show_only(s, leg_bit(0));
-	return await_refusal(s, 0, LEG_REFUSAL_STALE);
-}
-
-static bool core_offline_kept(struct sim *s, uint32_t leg)
-{
-	if (!await(s, 1, &marks, 0))
-		return false;
-	host_offline(s->node, leg_bit(leg));
-	if (!await_degraded(s, ALL_NODES, leg) || !stop_all(s))
-		return false;
-	want_active(s, ALL_NODES);
-	if (!await(s, ALL_NODES, &writes, s->now_us) || !pause_s(s, 5))
-		return false;
-	if (s->degraded->states.live & leg_bit(leg))
-		sim_fail(s, "I25", "leg %u was offline, and has returned after a start", leg);
-	host_online(s->node, leg_bit(leg));
-	return true;
-}
-
-static bool core_restart(struct sim *s, uint32_t leg)
-{
-	switch (sim_rand(s, 7)) {
-	case 0:
-		return core_start_without(s, leg);
-	case 1:
-		return restart_read_only(s, 0);
-	case 2:
-		return core_late_loss(s);
-	case 3:
-		return core_old_witness(s);
-	case 4:
-		if (!core_first_leg_stale(s, 2))
-			return false;
-		sim_node_crash(&s->node[1], "it is switched off");
-		keep_off(s, 2);
-		if (s->opts.has_proxies)
-			daemons_restart(s, ~2u, 0);
-		show_only(s, leg_bit(0));
-		return await_refusal(s, 0, LEG_REFUSAL_NO_WITNESS);
-	case 5:
-		return core_offline_kept(s, leg);
-	default:
-		return core_first_leg_stale(s, ALL_NODES) &&
-		       (sim_chance(s, 2) || start_without(s, 0));
-	}
-}
-
-/* The VG lock keeps @leg from being dropped, so the log stops with it and starts without it. */
-static bool core_loss_in_change(struct sim *s, uint32_t leg)
-{
-	if (!await(s, 1, &marks, 0) || !await(s, ALL_NODES, &resumes, 0))
-		return false;
-	(void)change_begin(s->node);
-	if (!sim_run_until(s, s->now_us + sim_rand(s, 2 * US_S)))
-		return false;
-	array_lose(s, leg, ALL_NODES);
-	return await(s, ALL_NODES, &resumes, 0) && await_degraded(s, ALL_NODES, leg);
-}
-
-/* Node 1 sleeps through a rebuild or a failure of the first leg, and then starts the log. */
-static bool core_late_resume(struct sim *s)
-{
-	bool misses_rebuild = sim_chance(s, 2);
-	struct sim_node *nd = s->node;
-
-	if (misses_rebuild) {
-		host_offline(nd, leg_bit(0));
-		if (!await_degraded(s, ALL_NODES, 0))
-			return false;
-		s->degraded->copy_delay_us = US_S;
-		host_online(nd, leg_bit(0));
-		if (!await(s, 1, &takes_back, leg_bit(0)))
-			return false;
-	}
-	nd->resume_at_us = UINT64_MAX;
-	while (!sim_ctl_change(nd))
-		if (!pause_s(s, 1))
-			return false;
-	if (!await(s, 1, &suspends, 0))
-		return false;
-	s->degraded->copy_delay_us = 0;
-	if (!await(s, ~1u, &heals, s->set.images) || !await(s, 1, &marks, 0))
-		return false;
-	if (!misses_rebuild) {
-		array_lose(s, 0, ALL_NODES);
-		if (!await_degraded(s, ~1u, 0))
-			return false;
-	}
-	want_active(s, 1);
-	if (!await(s, ~1u, &leaves, 0))
-		return false;
-	if (misses_rebuild)
-		s->degraded->copy_delay_us = sim_rand(s, 3 * US_S);
-	else
-		show_only(s, leg_bit(0));
-	nd->resume_at_us = 0;
-	return pause_s(s, 15);
-}
-
-/* The coordinator's clvmd is away, so another member has to get the marks written. */
-static bool core_coordinator_mute(struct sim *s, uint32_t leg)
-{
-	uint32_t nr = s->node->log->coordinator - 1;
-
-	if (!await(s, ALL_NODES, &resumes, 0))
-		return false;
-	clvmd_stop(s, nr, HEAL_MAX_US);
-	array_lose(s, leg, ALL_NODES);
-	if (!await_degraded(s, ALL_NODES, leg))
-		return false;
-	clvmd_stop(s, nr, 0);
-	return true;
-}
-
-/* Node 1 gives up a start that its clvmd does not answer, and must not keep the others out. */
-static bool core_start_given_up(struct sim *s)
-{
-	if (!deactivate(s))
-		return false;
-	clvmd_stop(s, 0, HEAL_MAX_US);
-	want_active(s, 1);
-	if (!await(s, 1, &asks, 0))
-		return false;
-	want_active(s, 2);
-	if (!await(s, 2, &writes, s->now_us))
-		return false;
-	clvmd_stop(s, 0, 0);
-	return true;
-}
-
-/* Node 2 writes on without its cmirrord, while node 1 becomes the first member and loses a leg. */
-static bool core_unseen_kernel(struct sim *s, uint32_t leg)
-{
-	want_active(s, 2);
-	if (!await(s, ~2u, &leaves, 0))
-		return false;
-	daemon_restart(&s->node[1], sim_between(s, 3, 15) * US_S);
-	if (sim_chance(s, 2))
-		daemons_restart(s, ~2u, 0);
-	want_active(s, 3);
-	if (!linger(s))
-		return false;
-	array_lose(s, leg, 1);
-	return pause_s(s, 15);
-}
-
-static bool core_metadata(struct sim *s, uint32_t leg)
-{
-	switch (sim_rand(s, 6)) {
-	case 0:
-		return core_loss_in_change(s, leg);
-	case 1:
-		return core_late_resume(s);
-	case 2:
-		return core_coordinator_mute(s, leg);
-	case 3:
-		return core_start_given_up(s);
-	case 4:
-		return core_unseen_kernel(s, leg);
-	default:
-		return marks_lag(s);
-	}
 }
 
 static bool script_run(struct sim *s, uint32_t leg)

@@ -12,7 +12,7 @@
  *		   flight when their node dies are lost, land at once, or until it is fenced. One
  *		   copy of the superblock may be torn, damaged, or unreadable until it is written
  *	legs	   volatile caches: what was not flushed may vanish when everything loses power
- *	arrays	   with log format 2, a leg and the log copy beside it fail together (degraded.h)
+ *	arrays	   a leg and the log copy beside it fail together (degraded.h)
  *	locks	   survive the daemon, are granted only with quorum and everybody outside fenced
  *	kernel	   drivers/md/dm-raid1.c, dm-region-hash.c, dm-log-userspace-base.c of Linux 6.1
  *
@@ -29,7 +29,7 @@
 #include "lib/core/cmn.h"
 
 #define SIM_NODES	4u
-#define SIM_LEGS	3u		/* with data; log format 1 has two */
+#define SIM_LEGS	3u		/* with data */
 #define SIM_ARRAYS	(SIM_LEGS + 1u)	/* and a log on a disk of its own */
 #define SIM_REGIONS_MAX	48u
 #define SIM_PER_REGION	2u		/* blocks of 4 KiB */
@@ -91,7 +91,6 @@ struct sim_bio {
 	uint64_t ver;
 	uint32_t legs_left;
 	bool has_failed;
-	/* These six are for log format 2. */
 	bool is_started;		/* by the target, and not complete */
 	bool is_remapped;		/* to the default leg; dm-mirror does not see its error */
 	bool is_before_barrier;
@@ -139,7 +138,7 @@ struct sim_kmod {
 	struct sim_th *waiter;
 	struct cml_slot_where where;
 	uint64_t oos, frozen;
-	uint64_t marks, dirty, recent, failed, voids, durable, submitted;
+	uint64_t marks, dirty, recent, voids, durable, submitted;
 	bool is_wanted, is_inflight;
 	uint32_t tries;
 	uint64_t retry_us;
@@ -150,7 +149,6 @@ struct sim_kmod {
 	bool is_batch_old, is_page_old;	/* in flight since before the barrier */
 	uint32_t flushes_left;
 	uint8_t page[DISK_PAGE_BYTES];
-	/* Log format 2. */
 	uint64_t unused;		/* marked ahead, and not written since */
 	struct kmod_legs legs;
 	uint32_t failed_legs, joined_legs;
@@ -198,7 +196,7 @@ struct sim_mirror {			/* dm-raid1.c: struct mirror_set, and its log_c */
 	bool may_copy;
 	uint64_t copy_errors;		/* mask */
 	uint8_t copy_blocks_left[SIM_REGIONS_MAX];
-	/* dm-mirror with log format 2. */
+	/* Only for dm-mirror. */
 	struct leg_layout layout;
 	uint32_t default_leg;
 	bool has_lost_error;		/* reset before cmirrord could know of it: gap G19 */
@@ -244,7 +242,7 @@ struct sim_block {			/* what the application may read */
 	uint64_t min, max;		/* versions; equal when it is known */
 	uint64_t hard;			/* flushed by the application */
 	uint64_t last;			/* version given out last */
-	uint64_t seen, seen_epoch;	/* log format 2: the last read, and its source_epoch */
+	uint64_t seen, seen_epoch;	/* the last read, and its source_epoch */
 	uint32_t locked_by;		/* node index + 1: the application's own cluster lock */
 	uint32_t locked_boot;
 };
@@ -320,7 +318,6 @@ struct sim_node {
 	struct sim_th *th[SIM_THREADS];
 
 	/* clvmd */
-	uint64_t leg_fails_until_us;	/* its path to leg 1 */
 	uint64_t log_fails_until_us;	/* its path to the log device */
 	bool is_ctl_busy;
 	bool wants_active;
@@ -330,7 +327,7 @@ struct sim_node {
 	bool app_runs;
 	uint64_t acked_since_us;	/* when its last acknowledged write began */
 
-	/* log format 2 */
+	/* leg states */
 	struct leg_record witness;	/* in /run */
 	struct leg_record stored_witness;	/* on its local disk */
 	struct witness_summary foreign_witness;	/* likewise */
@@ -424,13 +421,12 @@ struct sim_log {			/* the log device, or one copy of it */
 struct sim_legs_view {
 	bool is_fresh;
 	uint64_t differ;		/* blocks differ now */
-	uint64_t at_risk;		/* they differ, or could after a loss of power */
 };
 
 enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PARTITION, CLASS_LEGS,
-		 CLASS_LOG, CLASS_MIX, CLASS_RARE,
-		 /* log format 2 only; from CLASS_OUTAGE on they follow a script (scenarios.c) */
-		 CLASS_ARRAYS, CLASS_OUTAGE, CLASS_SITE, CLASS_SPLIT, CLASS_RESTART, CLASS_STEPS,
+		 CLASS_LOG, CLASS_MIX, CLASS_RARE, CLASS_ARRAYS,
+		 /* These follow a script (scenarios.c). */
+		 CLASS_OUTAGE, CLASS_SITE, CLASS_SPLIT, CLASS_RESTART, CLASS_STEPS,
 		 CLASS_STALL, CLASS_METADATA, CLASS_END };
 
 /* Deliberate faults outside the allowed ones: each must be caught by a check. */
@@ -445,8 +441,7 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	/* of the module */ \
 	X(EARLY_FREEZE, "early-freeze") X(COPY_UNDRAINED, "copy-undrained") \
 	X(WRITE_IN_COPY, "write-in-copy") X(MARK_UNWRITTEN, "mark-unwritten") \
-	X(FAILED_WRITE_ACKED, "failed-write-acked") \
-	/* of the target, clvmd and cmirrord with log format 2 */ \
+	/* of the target, clvmd and cmirrord with a failed leg */ \
 	X(ALWAYS_BALANCE, "always-balance") X(NO_WATCH, "no-watch") \
 	X(ACK_UNCOMMITTED, "ack-uncommitted") X(READ_STALE_LEG, "read-stale-leg") \
 	X(READ_ERROR, "read-error") X(MARKS_NOT_KEPT, "marks-not-kept") \
@@ -458,7 +453,7 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	X(COPY_FROM_FIRST, "copy-from-first") X(WITNESS_LOST, "witness-lost") \
 	X(WITNESS_UNASKED, "witness-unasked") X(FAILURE_UNREPORTED, "failure-unreported") \
 	X(FETCH_ALL, "fetch-all") \
-	/* of dm-mirror's table with log format 2 */ \
+	/* of dm-mirror's table */ \
 	X(READ_WRITE_ONLY, "read-write-only") \
 	/* of clvmd with a core log */ \
 	X(MARKS_UNWRITTEN, "marks-unwritten") X(STATES_BEFORE_LOCK, "states-before-lock") \
@@ -536,7 +531,6 @@ struct sim_opts {
 	enum sim_class class;
 	enum sim_mutant mutant;
 	bool is_core, trace;
-	bool is_format2;
 	bool has_proxies;		/* nodes testify for each other */
 	bool has_late_timers;		/* events postpone them; some mutants' seeds need that */
 	bool is_move;			/* move.c */
@@ -577,8 +571,9 @@ struct sim {
 	struct disk_geom geom;
 	struct sim_node node[SIM_NODES];
 	struct sim_lock lock[SIM_NODES + 1];
-	struct leg_set set;		/* with log format 1 too: two images and one log */
-	struct degraded *degraded;	/* NULL with log format 1 */
+	struct leg_set set;
+	struct degraded *degraded;
+	uint8_t *dev_mem;
 	struct sim_log *log[SIM_ARRAYS];	/* of set.logs */
 	uint64_t dev_sum;			/* of its pages, in a small world */
 	struct sim_dio dio[SIM_DIOS];
@@ -693,7 +688,7 @@ void sim_locks_poll_soon(struct sim *s);
 void sim_fence_soon(struct sim_node *nd, uint32_t target);
 
 /* ---- sim_disk.c, sim_legs.c ---- */
-/* Is a write under way that hangs since the path was gone? With log format 2, also a read. */
+/* Is a request under way that hangs since the path was gone? */
 bool sim_disk_hangs(const struct sim *s);
 void sim_disk_submit(struct sim_node *nd, const struct cmn_effect *fx);
 /* A slot page of the module; ends in sim_km_written(). @page is not changed meanwhile. */
@@ -749,7 +744,6 @@ void sim_km_resume(struct sim_th *th, struct sim_mirror *m);
 void sim_km_presuspend(struct sim_mirror *m);
 void sim_km_postsuspend(struct sim_th *th, struct sim_mirror *m);
 int sim_km_get_work(struct sim_mirror *m, uint64_t *region);
-void sim_km_set_sync(struct sim_mirror *m, uint64_t region, bool ok);
 void sim_km_written(struct sim_mirror *m, uint32_t leg, int result);
 void sim_km_push(struct sim_node *nd, const struct kmod_push *push);
 void sim_km_start(struct sim_node *nd, uint64_t luid, int error);
@@ -764,7 +758,6 @@ void sim_km_set_dirty(struct sim_mirror *m, uint64_t region, bool is_dirty);
 void sim_km_work_done(struct sim_mirror *m, uint64_t region, bool ok);
 void sim_km_work_stop(struct sim_mirror *m, uint64_t region);
 void sim_km_claims_stop(struct sim_mirror *m);
-void sim_km_failed(struct sim_mirror *m, uint64_t region);
 
 /* ---- sim_target.c: the target "cmirror" ---- */
 void sim_target_worker(struct sim_th *th, void *arg);
@@ -773,7 +766,6 @@ void sim_target_leg_done(struct sim_mirror *m, const struct sim_legw *w);
 void sim_target_read_failed(struct sim_mirror *m, uint32_t bio, uint32_t leg);
 void sim_target_flushed(struct sim_mirror *m, uint32_t bio, uint32_t errors);
 void sim_target_presuspend(struct sim_th *th, struct sim_mirror *m);
-uint64_t sim_target_failed_writes(const struct sim_mirror *m);	/* their regions */
 uint64_t sim_target_balanced(const struct sim_mirror *m);	/* regions read from any leg */
 
 /* ---- sim_kern.c: dm-raid1, dm-region-hash ---- */
@@ -858,13 +850,12 @@ bool sim_small_run(const struct sim_opts *opts, struct sim_result *result);
 uint32_t sim_small_pick(struct sim *s, uint32_t n);
 void sim_small_timer_drop(struct sim_node *nd);
 void sim_small_kicks_drop(struct sim_th *th);	/* it waits for none of them any more */
-bool sim_small_has_leg_acts(const struct sim *s);
 bool sim_small_has_ev(const struct sim *s, uint32_t chan);	/* one that is due */
 bool sim_small_is_stale(const struct sim *s, const struct sim_ev *ev);
 uint64_t sim_small_hash(const struct sim *s);
 uint64_t sim_small_kernel_hash(const struct sim_node *nd);
 /* 0 if there is no small world. */
-uint64_t sim_small_page_hash(const struct sim *s, uint64_t off);
+uint64_t sim_small_page_hash(const struct sim *s, uint32_t leg, uint64_t off);
 
 /* ---- check_*.c ---- */
 void check_truth_stale(struct sim *s, uint32_t leg, uint32_t page_nr);	/* of a log copy */

@@ -145,16 +145,13 @@ static void read_done(struct sim_node *nd, const struct sim_app *a, uint64_t ver
 	struct sim_block *b = &s->block[a->block];
 
 	/* The array has answered wrongly, without an error. */
-	if (s->degraded && a->since_us < s->degraded->lossy_until_us)
+	if (a->since_us < s->degraded->lossy_until_us)
 		return;
 	if (ver < b->min || ver > b->max)
 		sim_fail(s, "I8", "node %u reads version %llu of block %u, not %llu to %llu",
 			 nd->nr + 1, (unsigned long long)ver, a->block, (unsigned long long)b->min,
 			 (unsigned long long)b->max);
-	if (s->degraded)
-		check_read_repeats(nd, a->block, ver);
-	else
-		b->min = b->max = ver;
+	check_read_repeats(nd, a->block, ver);
 }
 
 void sim_app_done(struct sim_node *nd, uint32_t app, uint64_t ver)
@@ -173,7 +170,7 @@ void sim_app_done(struct sim_node *nd, uint32_t app, uint64_t ver)
 		if (nd->legs.states.gen && s->set.images & ~nd->legs.states.live)
 			sim_mark(s, MARK_degraded_writes);
 	}
-	if (a->op != OP_READ && s->degraded)
+	if (a->op != OP_READ)
 		check_legs_stale(s);
 	sim_trace(s, nd, "app %u: done", app);
 	for (i = 0; a->op == OP_FLUSH && i < s->block_count; i++)

@@ -66,7 +66,7 @@ static uint8_t *page_copy(struct sim *s, const struct sim_dio *d)
 
 	CM_ASSERT(page);
 	memcpy(page, d->data, DISK_PAGE_BYTES);
-	if (old < s->log[0]->mem || old >= s->log[0]->mem + SIM_DEV_BYTES)
+	if (old < s->log[d->leg]->mem || old >= s->log[d->leg]->mem + SIM_DEV_BYTES)
 		free(old);
 	return page;
 }
@@ -90,12 +90,12 @@ static void land(struct sim *s, struct sim_dio *d)
 	if (d->off == s->geom.sb_off[1] && sim_mutant(s, MUT_ONE_COPY, 2))
 		return;
 	s->log[d->leg]->is_unread[d->off / DISK_PAGE_BYTES] = false;
-	s->dev_sum -= sim_small_page_hash(s, d->off);
+	s->dev_sum -= sim_small_page_hash(s, d->leg, d->off);
 	if (s->small)
 		*page_of(s, d) = page_copy(s, d);
 	else
 		memcpy(*page_of(s, d), d->data, DISK_PAGE_BYTES);
-	s->dev_sum += sim_small_page_hash(s, d->off);
+	s->dev_sum += sim_small_page_hash(s, d->leg, d->off);
 	sim_trace(s, nd, "page %u of log %u lands", (unsigned int)(d->off / DISK_PAGE_BYTES),
 		  d->leg);
 	check_truth_stale(s, d->leg, (uint32_t)(d->off / DISK_PAGE_BYTES));
@@ -178,7 +178,7 @@ bool sim_disk_hangs(const struct sim *s)
 	uint32_t i;
 
 	for (i = 0; i < SIM_DIOS; i++)
-		if (s->dio[i].is_used && (s->dio[i].is_write || s->degraded) && s->dio[i].hangs)
+		if (s->dio[i].is_used && s->dio[i].hangs)
 			return true;
 	return false;
 }
@@ -192,7 +192,7 @@ static bool fails(const struct sim_node *nd, const struct sim_dio *d)
 		sim_mark(s, MARK_log_errors);
 		return true;
 	}
-	if (d->is_write && arrays_lossy(s) && sim_chance(s, 4) &&
+	if (d->is_write && s->degraded->lossy && sim_chance(s, 4) &&
 	    arrays_take_errors(s, leg_bit(d->leg)))
 		return true;
 	return (!is_undisturbed(s) && sim_chance(s, 300)) ||
@@ -338,7 +338,7 @@ static void map_damage(struct sim *s, uint32_t leg)
 void sim_disk_damage(struct sim *s)
 {
 	uint32_t copy = (uint32_t)sim_rand(s, 2);
-	uint32_t leg = s->degraded ? leg_draw(s, s->set.logs) : 0;
+	uint32_t leg = leg_draw(s, s->set.logs);
 
 	if (sim_rare(s, 2)) {
 		map_damage(s, leg);

@@ -67,7 +67,7 @@ static void tend_resumes(struct sim *s)
 			if (!st.member[k].needs_resume || to->live < 0 || !to->has_daemon)
 				continue;
 			/* It would fail again at once, and a small world see a thousand tries. */
-			if (s->small && s->now_us < to->leg_fails_until_us)
+			if (s->small && arrays_writable(to) != leg_set_all(&s->set))
 				continue;
 			sim_mark(s, MARK_resumes_for_merge);
 			sim_ctl_suspend_resume(to, sim_chance(s, 4));
@@ -83,8 +83,7 @@ static void operator_ev(struct sim *s, const struct sim_ev *ev)
 	(void)ev;
 	for (i = 0; i < s->node_count; i++) {
 		tend_power(&s->node[i]);
-		if (s->degraded)
-			clvmd_watch_legs(&s->node[i]);
+		clvmd_watch_legs(&s->node[i]);
 		tend_mirror(&s->node[i]);
 		sim_host_orphans(&s->node[i]);
 	}
@@ -214,24 +213,12 @@ void sim_partition(struct sim *s, uint32_t side, uint64_t for_us)
 	sim_after(s, for_us ? for_us : sim_between(s, 200, 12000) * US_MS, heal_ev);
 }
 
-static void fault_leg(struct sim *s)
-{
-	struct sim_node *nd = &s->node[sim_rand(s, s->node_count)];
-
-	nd->leg_fails_until_us = s->now_us + sim_between(s, 20, 3000) * US_MS;
-	sim_trace(s, nd, "loses its path to leg 1 for a while");
-}
-
 static void log_lose(struct sim_node *nd)
 {
 	struct sim *s = nd->s;
 
 	nd->log_fails_until_us = s->now_us + sim_between(s, 20, 9000) * US_MS;
 	sim_trace(s, nd, "loses its path to the log device for a while");
-	if (s->opts.class != CLASS_LOG || s->degraded || !sim_chance(s, 3))
-		return;
-	nd->leg_fails_until_us = nd->log_fails_until_us;
-	sim_trace(s, nd, "and to leg 1, which is behind the same one");
 }
 
 /* In class "log" also the device itself: all lose it at once. */
@@ -253,8 +240,7 @@ static void fault(struct sim *s)
 
 	if (s->opts.class != CLASS_STEADY && !s->opts.is_core && sim_chance(s, 5))
 		sim_disk_damage(s);
-	if (s->degraded && s->opts.class != CLASS_STEADY &&
-	    (s->opts.class == CLASS_ARRAYS || sim_chance(s, 3)))
+	if (s->opts.class != CLASS_STEADY && (s->opts.class == CLASS_ARRAYS || sim_chance(s, 3)))
 		array_fault(s);
 	switch (s->opts.class) {
 	case CLASS_CRASH:
@@ -292,10 +278,8 @@ static void fault(struct sim *s)
 		sim_partition(s, SIM_ANY, 0);
 	else if (dice < 12)
 		fault_mirror(s);
-	else if (s->degraded && (dice < 13 || s->opts.class != CLASS_LOG))
+	else if (dice < 13 || s->opts.class != CLASS_LOG)
 		array_fault(s);
-	else if (dice < 13)
-		fault_leg(s);
 	else
 		fault_log(s);
 }
@@ -321,10 +305,9 @@ void sim_faults_stop(struct sim *s)
 	sim_trace(s, NULL, "NO MORE FAULTS");
 	s->is_healing = true;
 	sim_partition_end(s);
-	if (s->degraded)
-		arrays_return(s, leg_set_all(&s->set));
+	arrays_return(s, leg_set_all(&s->set));
 	for (i = 0; i < s->node_count; i++) {
 		s->node[i].wants_active = true;
-		s->node[i].leg_fails_until_us = s->node[i].log_fails_until_us = 0;
+		s->node[i].log_fails_until_us = 0;
 	}
 }

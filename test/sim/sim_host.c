@@ -145,7 +145,7 @@ static void flush_legs(struct sim_node *nd, uint32_t legs, uint64_t id)
 		uint32_t slow = sim_legs_flush_start(nd, legs, nd->daemon_gen, id, nd->log_gen,
 						     flushed);
 
-		if (!slow || !cml_has_legs(nd->log))
+		if (!slow)
 			return;
 		ev = sim_after(nd->s, 30 * US_MS, flush_lags);
 		ev->a = slow;
@@ -222,7 +222,7 @@ static const char *const push_name[] = {
 	[KMOD_PUSH_FREEZE] = "FREEZE", [KMOD_PUSH_THAW] = "THAW",
 	[KMOD_PUSH_REGION_OUT] = "REGION_OUT", [KMOD_PUSH_CLAIM] = "CLAIM",
 	[KMOD_PUSH_CLAIM_CUT] = "CLAIM_CUT", [KMOD_PUSH_CLAIM_END] = "CLAIM_END",
-	[KMOD_PUSH_FAILED_DONE] = "FAILED_DONE", [KMOD_PUSH_LEGS] = "LEGS",
+	[KMOD_PUSH_LEGS] = "LEGS",
 };
 
 static void self_fence(struct sim_node *nd, const char *why)
@@ -279,7 +279,7 @@ static void emit(void *host, const struct cmn_effect *fx)
 		sim_locks_drop(nd, fx->nodeid - 1, WANT_PROOF);
 		break;
 	case CMN_FX_FLUSH_LEGS:
-		flush_legs(nd, s->degraded ? fx->legs : s->set.images, fx->id);
+		flush_legs(nd, fx->legs, fx->id);
 		break;
 	case CMN_FX_WAKE_KERNEL:
 		sim_host_wake(nd);
@@ -322,8 +322,7 @@ void sim_host_event(struct sim_node *nd, struct cmn_event *ev)
 	CM_ASSERT(!nd->is_stepping);
 	nd->is_stepping = true;
 	ev->now_ms = nd->s->now_us / US_MS;
-	if (nd->s->degraded)
-		ev->time_s = (uint32_t)(1000000 + nd->s->now_us / US_S);
+	ev->time_s = (uint32_t)(1000000 + nd->s->now_us / US_S);
 	ev->queued_bytes = sim_rare(nd->s, 5) ? 4u << 20 : 0;
 	cmn_step(nd->cmn, ev, emit, nd);
 	if (nd->s->opts.has_proxies && ev->type == CMN_EV_VIEW)

@@ -3,6 +3,7 @@
  * sim_kctl.c - ioctls: table load, suspend, resume, remove, status; the order of dm.c, dm-ioctl.c.
  *
  * One operation at a time per node, as clvmd does it. All suspends are noflush (hazard L19).
+ * The tables of a recording were loaded by hand, so they have no pins.
  */
 #include "test/sim/degraded.h"
 
@@ -46,8 +47,7 @@ bool sim_ctl_is_reload_due(struct sim_node *nd)
 		return true;
 	if (nd->legs.states.live & ~arrays_writable(nd))
 		return false;
-	return nd->s->now_us >= nd->leg_fails_until_us && nd->s->now_us >= nd->log_fails_until_us &&
-	       needs_reload(nd);
+	return nd->s->now_us >= nd->log_fails_until_us && needs_reload(nd);
 }
 
 static void module(struct sim_th *th, struct sim_mirror *m, uint32_t type)
@@ -220,7 +220,7 @@ void sim_ctl_destroy(struct sim_th *th, struct sim_mirror *m)
 	m->gen++;
 }
 
-/* Log format 2. @old is loaded and does not run. False: refused, and no table is left. */
+/* @old is loaded and does not run. False: refused, and no table is left. */
 static bool start_pinned(struct sim_th *th, struct sim_mirror *old, enum pin_purpose purpose)
 {
 	struct sim_node *nd = old->nd;
@@ -251,7 +251,7 @@ static void reload(struct sim_th *th, struct sim_node *nd)
 {
 	struct sim_mirror *old = live(nd), *new;
 
-	if (nd->s->degraded) {
+	if (!nd->s->stream) {
 		reload_pinned(th, nd, PIN_RELOAD);
 		return;
 	}
@@ -322,7 +322,7 @@ static void activate(struct sim_th *th, struct sim_node *nd)
 	m = sim_ctl_load(th, nd, nd->s->opts.client, NULL);
 	if (!m)
 		return;
-	if (!nd->s->degraded)
+	if (nd->s->stream)
 		resume(th, nd, m);
 	else if (!start_pinned(th, m, PIN_ACTIVATE))
 		return;
@@ -350,13 +350,11 @@ static void ctl(struct sim_th *th, void *arg)
 		break;
 	case CTL_SUSPEND:
 		sim_mark(nd->s, MARK_suspends);
-		if (nd->s->degraded) {
+		if (!nd->s->stream) {
 			reload_pinned(th, nd, PIN_RESUME);
 			break;
 		}
 		suspend(th, nd, m);
-		if (sim_chance(nd->s, 3))
-			sim_th_sleep(th, sim_rand(nd->s, 2 * US_S));
 		if (is_spoiled(m))	/* a write failed on the way: not this table again */
 			exchange(th, nd, m);
 		else

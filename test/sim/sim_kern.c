@@ -3,7 +3,7 @@
  * sim_kern.c - the mirror target and its region hash: dm-raid1.c and dm-region-hash.c of 6.1.
  *
  * One kmirrord per table; its pass: update states, recovery, reads, writes, failures. Names are the
- * kernel's where that helps to compare. With log format 1 only the log and the second leg fail.
+ * kernel's where that helps to compare.
  */
 #include "test/sim/degraded.h"
 
@@ -186,10 +186,6 @@ void sim_kern_complete(struct sim_mirror *m, uint32_t bio)
 	uint32_t app = b->app;
 	uint64_t ver = b->ver;
 
-	/* No read shows this: log format 1 reads the first leg, which never fails here. */
-	if (m->is_target && !m->nd->s->degraded && app < SIM_APPS && b->is_write && b->has_failed)
-		sim_fail(m->nd->s, "I8", "node %u acknowledges block %u, which a leg has missed",
-			 m->nd->nr + 1, b->block);
 	b->is_used = false;
 	CM_ASSERT(m->io_count);
 	m->io_count--;
@@ -430,7 +426,7 @@ static void do_recovery(struct sim_th *th, struct sim_mirror *m)
 			sim_kern_copy(m, r);
 	if (!m->is_in_sync && sim_log_sync_count(th, m) == s->region_count) {
 		m->is_in_sync = true;
-		m->has_lost_error |= s->degraded && m->leg_failure && !m->rh_odd;
+		m->has_lost_error |= !s->stream && m->leg_failure && !m->rh_odd;
 		m->leg_failure = false;		/* reset_ms_flags() */
 		m->error_legs = 0;
 	}
@@ -561,7 +557,7 @@ void sim_kern_write(struct sim_mirror *m, uint32_t bio)
 	struct sim_bio *b = &m->nd->bio[bio];
 	uint32_t legs = table_written(m);
 
-	if (m->is_target && m->nd->s->degraded) {
+	if (m->is_target) {
 		legs &= ~(m->km.failed_legs | b->reached_legs);
 		b->reached_legs |= (uint8_t)legs;
 	}
@@ -580,7 +576,7 @@ static void do_write_nosync(struct sim_mirror *m, uint32_t bio)
 {
 	sim_mark(m->nd->s, MARK_nosync_writes);
 	m->nd->bio[bio].legs_left = 1;
-	m->nd->bio[bio].is_remapped = m->nd->s->degraded;
+	m->nd->bio[bio].is_remapped = true;
 	sim_leg_write(m, m->default_leg, m->nd->bio[bio].block, m->nd->bio[bio].ver, false, bio);
 }
 

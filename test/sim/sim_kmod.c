@@ -147,7 +147,6 @@ void sim_km_look(const struct sim_mirror *m, struct kmod_look *look)
 		out->is_done = km->claim[i].is_done;
 	}
 	look->void_count = list_out(look->voids, km->voids);
-	look->failed_count = list_out(look->failed, km->failed);
 }
 
 /* ---- which writes wait: cmk_map.c ---- */
@@ -306,8 +305,7 @@ void sim_km_mark(struct sim_mirror *m, uint64_t regions)
 	struct sim_kmod *km = &m->km;
 	uint64_t fresh = regions & ~km->marks;
 
-	if (m->nd->s->degraded)
-		km->unused |= fresh;
+	km->unused |= fresh;
 	km->marks |= fresh;
 	km->recent |= fresh;
 	km->is_wanted |= fresh != 0;
@@ -335,7 +333,7 @@ static bool keeps_marks(const struct sim_kmod *km)
 
 static uint64_t idle(const struct sim_kmod *km)
 {
-	uint64_t stays = km->dirty | km->recent | km->failed;
+	uint64_t stays = km->dirty | km->recent;
 
 	if (!km->oos_durable)
 		stays |= km->oos;
@@ -381,7 +379,7 @@ static void batch_flushed(struct sim *s, const struct sim_ev *ev)
 	m->km.is_batching = m->km.is_batch_old = false;
 	module_legs_failed(m, sim_legs_flush_errors(ev));
 	module_barrier_update(m);
-	if (!s->degraded || sim_legs_flush_errors(ev)) {
+	if (sim_legs_flush_errors(ev)) {
 		batch_end(m);
 		return;
 	}
@@ -624,23 +622,6 @@ void sim_km_claims_stop(struct sim_mirror *m)
 		claim_cut(m, m->km.claim[i].id, m->km.claim[i].lo);
 }
 
-void sim_km_set_sync(struct sim_mirror *m, uint64_t region, bool ok)
-{
-	sim_km_work_done(m, region, ok);
-	if (!ok)
-		sim_km_failed(m, region);
-}
-
-void sim_km_failed(struct sim_mirror *m, uint64_t region)
-{
-	struct sim_kmod *km = &m->km;
-
-	km->oos |= bit(region);
-	km->failed |= bit(region);
-	km->oos_durable = false;
-	ask(m, CMIRROR_ASK_FAILED);
-}
-
 /* ---- commands: cmk_nl.c ---- */
 
 static void oos_load(struct sim_mirror *m, const struct kmod_push *push)
@@ -649,11 +630,11 @@ static void oos_load(struct sim_mirror *m, const struct kmod_push *push)
 
 	CM_ASSERT(!push->first && push->op == CMIRROR_OP_LOAD);
 	memcpy(&bits, push->bits, push->bytes < 8 ? push->bytes : 8);
-	/* What is behind the bytes stays; so does what failed, until the daemon says it knows. */
+	/* What is behind the bytes stays. */
 	if (push->bytes < 8)
 		bits |= m->km.oos & ~(bit(push->bytes * 8) - 1);
 	m->km.oos_durable = false;
-	map_set(m, &m->km.oos, (bits | m->km.failed) & range(0, m->nd->s->region_count));
+	map_set(m, &m->km.oos, bits & range(0, m->nd->s->region_count));
 }
 
 static void marks_put(struct sim_mirror *m, const struct kmod_push *push)
@@ -708,13 +689,8 @@ void sim_km_push(struct sim_node *nd, const struct kmod_push *push)
 		module_legs_set(m, &push->legs);
 		page_write(m);
 		break;
-	case KMOD_PUSH_FAILED_DONE:
-		m->km.failed &= ~bit(push->region_nr);
-		if (!m->km.failed)
-			m->km.ask &= ~CMIRROR_ASK_FAILED;
-		else
-			sim_km_news(m);
-		break;
+	default:
+		CM_UNREACHABLE();
 	}
 }
 
@@ -767,8 +743,7 @@ void sim_km_released(struct sim_node *nd)
 		if (!m->is_used || !m->is_target)
 			continue;
 		m->km.may_balance = false;
-		if (nd->s->degraded)
-			sim_km_claims_stop(m);
+		sim_km_claims_stop(m);
 		mode_set(m, m->km.mode == CMIRROR_MODE_ALL ? CMIRROR_MODE_IN_SYNC : m->km.mode);
 	}
 }
@@ -816,7 +791,7 @@ static void stop_wait(struct sim_th *th, struct sim_mirror *m, uint64_t killed_a
 	m->km.state = CMIRROR_STOPPING;
 	m->km.dirty = 0;
 	/* cmk_legs_leave() */
-	while (s->degraded && m->km.is_batching && s->now_us < until_us)
+	while (m->km.is_batching && s->now_us < until_us)
 		sim_th_sleep(th, 10 * US_MS);
 	m->km.waiter = th;
 	while (m->km.is_inflight)

@@ -133,13 +133,12 @@ void sim_leg_write(struct sim_mirror *m, uint32_t leg, uint32_t block, uint64_t 
 	w->mirror = m->nr;
 	w->mirror_gen = m->gen;
 	w->bio = bio;
-	w->is_error = (leg && s->now_us < m->nd->leg_fails_until_us) ||
-		      array_fails(m->nd, leg, true);
+	w->is_error = array_fails(m->nd, leg, true);
 	if (sim_chance(s, 40))
 		landing += sim_rand(s, 1500 * US_MS);
 	if (sim_rare(s, 150))		/* a path that hangs */
 		landing += sim_rand(s, 30 * US_S);
-	if (is_copy && s->degraded)
+	if (is_copy)
 		landing += s->degraded->copy_delay_us;
 	at(s, w, landing, land_ev);
 	if (!s->small)

@@ -3,7 +3,7 @@
  * sim_main.c - which seeds run, and what came of them.
  *
  *	sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] [--nodes N] [--core|--disk]
- *	    [--client NAME] [--format 1|2] [--mutant NAME] [--steps N] [--trace] [--all-mutants]
+ *	    [--client NAME] [--mutant NAME] [--steps N] [--trace] [--all-mutants]
  *	    [--jobs N]
  *	sim --world NAME|small|large [--overtakes N|any] [--path PATH] [--steps N] [--mutant NAME]
  *		[--trace]
@@ -29,8 +29,7 @@
 #include <unistd.h>
 
 #define SEEDS_DEFAULT	40u		/* of each class */
-#define SEEDS_OTHERS	16u		/* with other clients than the stock one */
-#define SEEDS_FORMAT2	10u		/* of each class and client */
+#define SEEDS_SHORT	10u		/* the same in the short suite, for each variant */
 #define SEEDS_SCRIPTED	60u		/* of each script, to reach all of its variants */
 #define SHORT_OVERTAKES	2u		/* scripts/check --long has no bound */
 #define FAILURES_SHOWN	5u
@@ -83,7 +82,7 @@ static void usage(void)
 
 	fprintf(stderr, "usage: sim [--seeds N [--start SEED] | --seed SEED] [--class NAME] "
 		"[--nodes 1..%u] [--core|--disk] [--client stock|target|mixed] "
-		"[--format 1|2] [--proxies] [--late-timers] [--mutant NAME] "
+		"[--proxies] [--late-timers] [--mutant NAME] "
 		"[--admin] [--move|--first-copy] [--steps N] [--trace] [--all-mutants] [--jobs N]\n"
 		"       sim --world NAME|small|large [--overtakes N|any] [--path PATH] "
 		"[--steps N] [--mutant NAME] [--trace]\n"
@@ -178,7 +177,7 @@ static const struct option longs[] = {
 	{ "steps", 1, NULL, 'x' }, { "trace", 0, NULL, 't' },
 	{ "all-mutants", 0, NULL, 'a' }, { "world", 1, NULL, 'w' },
 	{ "path", 1, NULL, 'p' }, { "overtakes", 1, NULL, 'o' },
-	{ "list-worlds", 1, NULL, 'l' }, { "format", 1, NULL, 'F' },
+	{ "list-worlds", 1, NULL, 'l' },
 	{ "jobs", 1, NULL, 'j' }, { "stream", 1, NULL, 'r' }, { NULL, 0, NULL, 0 },
 };
 
@@ -196,7 +195,6 @@ static void option_of_cluster(int c, struct plan *plan)
 	case 'C':
 	case 'D':
 		plan->opts.is_core = c == 'C';
-		plan->opts.is_format2 |= c == 'C';
 		break;
 	case 'k':
 		plan->opts.client = find(optarg, CM_ARRAY_COUNT(client_name), get_client);
@@ -208,12 +206,7 @@ static void option_of_cluster(int c, struct plan *plan)
 		plan->opts.has_late_timers = true;
 		break;
 	case 'P':
-		plan->opts.has_proxies = plan->opts.is_format2 = true;
-		break;
-	case 'F':
-		plan->opts.is_format2 = !strcmp(optarg, "2");
-		if (!plan->opts.is_format2 && strcmp(optarg, "1"))
-			usage();
+		plan->opts.has_proxies = true;
 		break;
 	default:
 		usage();
@@ -224,7 +217,7 @@ static uint32_t class_count(const struct sim_opts *opts)
 {
 	if (opts->is_move || opts->is_first_copy)	/* scripts begin with a mirror in sync */
 		return CLASS_OUTAGE;
-	return opts->is_format2 ? CLASS_END : CLASS_ARRAYS;
+	return CLASS_END;
 }
 
 static void options(int argc, char **argv, struct plan *plan)
@@ -257,7 +250,6 @@ static void options(int argc, char **argv, struct plan *plan)
 		case 'N':
 			plan->opts.is_move = c == 'M';
 			plan->opts.is_first_copy = c == 'N';
-			plan->opts.is_format2 = true;
 			break;
 		case 'w':
 			choose_worlds(plan, optarg);
@@ -292,11 +284,22 @@ static void options_check(struct plan *plan)
 		fprintf(stderr, "sim: --move and --first-copy exclude the scripted classes\n");
 		exit(2);
 	}
-	plan->opts.is_format2 |= plan->class >= CLASS_ARRAYS;
-	if (plan->opts.is_format2 && (plan->has_worlds || plan->stream)) {
-		fprintf(stderr, "sim: log format 2 excludes --world and --stream\n");
+	if (plan->opts.is_core && (plan->opts.is_first_copy || plan->has_worlds || plan->stream)) {
+		fprintf(stderr, "sim: --core excludes --first-copy, --world and --stream\n");
 		exit(2);
 	}
+}
+
+/* The options that select the kind of run, each after a space. */
+static const char *variant_of(const struct sim_opts *o)
+{
+	static char text[128];
+
+	snprintf(text, sizeof(text), " --client %s%s%s%s%s%s%s", client_name[o->client],
+		 o->is_core ? " --core" : "", o->is_move ? " --move" : "",
+		 o->is_first_copy ? " --first-copy" : "", o->has_proxies ? " --proxies" : "",
+		 o->has_admin ? " --admin" : "", o->has_late_timers ? " --late-timers" : "");
+	return text;
 }
 
 static void tell_failure(const struct sim_job *job)
@@ -312,15 +315,9 @@ static void tell_failure(const struct sim_job *job)
 		printf("# the run ended with %s %d\n",
 		       WIFSIGNALED(job->status) ? "signal" : "status",
 		       WIFSIGNALED(job->status) ? WTERMSIG(job->status) : WEXITSTATUS(job->status));
-	printf("#   repeat: test/sim/sim --class %s --seed %llu%s%s%s%s --client %s%s%s --trace\n",
-	       sim_class_name(o->class), (unsigned long long)o->seed, nodes,
-	       o->is_first_copy ? " --first-copy" :
-	       o->has_proxies ? (o->is_move ? " --proxies --move" : " --proxies") :
-	       o->is_core && o->is_move ? " --core --move" :
-	       o->is_core ? " --core" : o->is_move ? " --move" : o->is_format2 ? " --format 2" : "",
-	       o->has_admin ? " --admin" : "", o->has_late_timers ? " --late-timers" : "",
-	       client_name[o->client], o->mutant ? " --mutant " : "",
-	       o->mutant ? mutant_name[o->mutant] : "");
+	printf("#   repeat: test/sim/sim --class %s --seed %llu%s%s%s%s --trace\n",
+	       sim_class_name(o->class), (unsigned long long)o->seed, nodes, variant_of(o),
+	       o->mutant ? " --mutant " : "", o->mutant ? mutant_name[o->mutant] : "");
 }
 
 /* @failures: how many of these runs have failed. */
@@ -348,14 +345,11 @@ static uint32_t run_class(const struct plan *plan, enum sim_class class)
 	return failures;
 }
 
-/* Seeds beyond the default ones that have found something. */
-static const struct known_seed {
+/* A seed beyond the default ones that has found something. */
+struct known_seed {
 	enum sim_class class;
 	enum sim_client client;
 	uint64_t seed;
-} found_by[] = {
-	{ CLASS_LEGS, SIM_STOCK, 444 },		/* legs were called healthy under a held write */
-	{ CLASS_PARTITION, SIM_STOCK, 263 },	/* a joiner in the tables had left on the disk */
 };
 
 static void seeds_start(struct plan plan, const struct known_seed *seed, size_t count,
@@ -369,15 +363,6 @@ static void seeds_start(struct plan plan, const struct known_seed *seed, size_t 
 	}
 }
 
-static void run_found_by(const struct plan *plan)
-{
-	uint32_t failures = 0;
-
-	seeds_start(*plan, found_by, CM_ARRAY_COUNT(found_by), &failures);
-	sim_jobs_drain();
-	tell(!failures, "seeds that have found something");
-}
-
 static void run_client(const struct plan *plan)
 {
 	uint32_t class, failures;
@@ -386,13 +371,8 @@ static void run_client(const struct plan *plan)
 		if (plan->class >= 0 && plan->class != (int)class)
 			continue;
 		failures = run_class(plan, class);
-		tell(!failures, "%s%s%s, %s: seeds %llu to %llu, %u failed",
-		     client_name[plan->opts.client],
-		     plan->opts.has_proxies ? ", proxies" :
-		     plan->opts.is_move ? ", a move" : plan->opts.is_first_copy ? ", a first copy" :
-		     plan->opts.is_core ? ", core log" : plan->opts.is_format2 ? ", format 2" : "",
-		     plan->opts.has_admin ? ", an administrator" : "", sim_class_name(class),
-		     (unsigned long long)plan->first,
+		tell(!failures, "%s%s: seeds %llu to %llu, %u failed", sim_class_name(class),
+		     variant_of(&plan->opts), (unsigned long long)plan->first,
 		     (unsigned long long)(plan->first + plan->count - 1), failures);
 	}
 }
@@ -425,7 +405,6 @@ static void mutant_run(const struct plan *plan, uint32_t mutant, struct caught *
 		o.client = SIM_TARGET;
 	if (mutant >= MUT_READ_WRITE_ONLY)
 		o.client = SIM_STOCK;
-	o.is_format2 = mutant >= MUT_ALWAYS_BALANCE;
 	o.is_core = mutant >= MUT_MARKS_UNWRITTEN;
 	for (o.seed = plan->first; o.seed - plan->first < plan->count; o.seed++) {
 		for (class = 0; class < class_count(&o) && !caught->is_it; class++) {
@@ -548,8 +527,7 @@ static void print_marks(void)
 		printf("# %u of %u combinations of change, step and fault\n", hit, SIM_AIMS);
 }
 
-/* As found_by[], for log format 2. */
-static const struct known_seed found_by_format2[] = {
+static const struct known_seed found_by[] = {
 	{ CLASS_OUTAGE, SIM_TARGET, 1565 },	/* two failures overtook a TICK, then a crash */
 	{ CLASS_ARRAYS, SIM_TARGET, 729 },	/* two different records of one generation */
 	{ CLASS_ARRAYS, SIM_TARGET, 2628 },	/* the same, on a new log */
@@ -591,64 +569,56 @@ static const struct known_seed found_by_move[] = {
 	{ CLASS_LOG, SIM_TARGET, 819804705 },	/* a slow takeover was taken for the end */
 };
 
-static void run_format2(const struct plan *defaults)
+static void run_found_by(struct plan plan)
 {
-	static const enum sim_client clients[] = { SIM_STOCK, SIM_MIXED, SIM_TARGET };
-	struct plan plan = *defaults;
 	uint32_t failures = 0;
 
-	plan.opts.is_format2 = true;
-	plan.count = SEEDS_FORMAT2;
-	for (size_t i = 0; i < CM_ARRAY_COUNT(clients); i++) {
-		plan.opts.client = clients[i];
-		run_client(&plan);
-	}
-	plan.opts.is_move = true;
-	run_client(&plan);
-	plan.opts.is_move = false;
-	plan.opts.is_first_copy = true;
-	run_client(&plan);
-	plan.opts.is_first_copy = false;
-	plan.opts.has_proxies = true;
-	run_client(&plan);
-	plan.opts.has_proxies = false;
-	plan.first += SEEDS_FORMAT2;
-	plan.count = SEEDS_SCRIPTED;
-	for (plan.class = CLASS_OUTAGE; plan.class < CLASS_END; plan.class++)
-		run_client(&plan);
-	seeds_start(plan, found_by_format2, CM_ARRAY_COUNT(found_by_format2), &failures);
+	seeds_start(plan, found_by, CM_ARRAY_COUNT(found_by), &failures);
 	plan.opts.is_move = true;
 	seeds_start(plan, found_by_move, CM_ARRAY_COUNT(found_by_move), &failures);
 	plan.opts.is_move = false;
 	plan.opts.is_first_copy = true;
 	seeds_start(plan, found_by_first_copy, CM_ARRAY_COUNT(found_by_first_copy), &failures);
 	sim_jobs_drain();
-	tell(!failures, "format 2: seeds that have found something");
+	tell(!failures, "seeds that have found something");
+}
+
+static void run_short_suite(void)
+{
+	static const struct sim_opts variants[] = {
+		{ .client = SIM_STOCK }, { .client = SIM_MIXED }, { .client = SIM_TARGET },
+		{ .client = SIM_TARGET, .has_admin = true },
+		{ .client = SIM_TARGET, .is_move = true },
+		{ .client = SIM_TARGET, .is_first_copy = true },
+		{ .client = SIM_TARGET, .has_proxies = true },
+		{ .client = SIM_MIXED, .is_core = true },
+		{ .client = SIM_MIXED, .is_core = true, .is_move = true },
+	};
+	struct plan plan = { .first = 1, .count = SEEDS_SHORT, .class = -1 };
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(variants); i++) {
+		plan.opts = variants[i];
+		run_client(&plan);
+	}
+	plan.first += SEEDS_SHORT;
+	plan.count = SEEDS_SCRIPTED;
+	for (plan.class = CLASS_OUTAGE; plan.class < CLASS_END; plan.class++) {
+		plan.opts = (struct sim_opts){ .client = SIM_TARGET };
+		run_client(&plan);
+		plan.opts.is_core = true;
+		if (plan.class == CLASS_RESTART || plan.class == CLASS_METADATA)
+			run_client(&plan);
+	}
+	run_found_by((struct plan){ .class = -1 });
+	tell(!sim_rules_missed(&total), "every rule was exercised");
 }
 
 static void run_seeds(const struct plan *plan, bool is_default)
 {
-	struct plan others = *plan;
-
-	run_client(plan);
-	if (is_default) {
-		others.count = SEEDS_OTHERS;
-		others.opts.client = SIM_TARGET;
-		run_client(&others);
-		others.opts.has_admin = true;
-		run_client(&others);
-		others.opts.has_admin = false;
-		others.opts.client = SIM_MIXED;
-		run_client(&others);
-		others.opts.is_core = others.opts.is_format2 = true;
-		others.count = SEEDS_FORMAT2;
-		run_client(&others);
-		others.opts.is_move = true;
-		run_client(&others);
-		run_found_by(plan);
-		run_format2(plan);
-		tell(!sim_rules_missed(&total), "every rule was exercised");
-	}
+	if (is_default)
+		run_short_suite();
+	else
+		run_client(plan);
 	print_marks();
 }
 

@@ -49,7 +49,7 @@ static const char *node_lacks(const struct sim_node *nd)
 	/* The disk may have out-of-sync bits that the last coordinator could not clear. */
 	if (cml_is_coordinator(nd->log) && !nd->log->oos_ready)
 		return "has not finished taking over as coordinator";
-	if (nd->s->degraded && !host_legs_are(nd, leg_set_all(&nd->s->set)))
+	if (!host_legs_are(nd, leg_set_all(&nd->s->set)))
 		return "has legs that are not current";
 	if (st.in_sync_count != st.region_count)
 		return "has regions out of sync";
@@ -113,10 +113,10 @@ static bool calm_down(struct sim *s)
 
 	sim_faults_stop(s);
 	/* While a write hangs on one log copy, its errors on the others are still to come. */
-	while (s->degraded && sim_disk_hangs(s))
+	while (sim_disk_hangs(s))
 		if (!sim_run_until(s, s->now_us + US_S))
 			return false;
-	if (!sim_run_until(s, s->now_us + (s->degraded ? 2 : 8) * US_S))
+	if (!sim_run_until(s, s->now_us + 2 * US_S))
 		return false;
 	s->app_stopped = true;
 	while ((what = sim_lacks(s, &nr))) {
@@ -178,12 +178,11 @@ static bool close_down(struct sim *s)
 	else if (t->dirty && !s->result->mark[MARK_pages_damaged])	/* unread: out of sync */
 		sim_fail(s, "I14", "everybody has left in sync; the classic area calls %d dirty",
 			 __builtin_ctzll(t->dirty));
-	if (s->degraded)
-		check_logs_exported(s);
+	check_logs_exported(s);
 	return !s->failed;
 }
 
-/* The application's last look: every block, on both legs. */
+/* The application's last look: every block, on every leg. */
 void check_final(struct sim *s)
 {
 	uint32_t b;
@@ -212,7 +211,7 @@ bool sim_run(const struct sim_opts *opts, struct sim_result *result)
 	} else {
 		sim_faults_start(s);
 		sim_admin_start(s);
-		ok = sim_run_until(s, sim_between(s, 15, s->degraded ? 35 : 50) * US_S);
+		ok = sim_run_until(s, sim_between(s, 15, 35) * US_S);
 	}
 	ok = ok && calm_down(s);
 	if (ok)

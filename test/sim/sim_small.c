@@ -654,6 +654,6 @@ bool sim_small_run(const struct sim_opts *opts, struct sim_result *result)
 	       (unsigned long long)graph_ways(sm.graph));
 	is_good = is_good && (sm.replay || ends_check(s));
 	graph_free(sm.graph);
-	free(s->log[0]->mem);
+	free(s->dev_mem);
 	return is_good;
 }

@@ -2,6 +2,8 @@
 /* sim_small_acts.c - the small worlds, and what is done in them. */
 #include "test/sim/sim_small.h"
 
+#include "test/sim/degraded.h"
+
 #define W(node, block)	{ ACT_WRITE, node, block }
 #define DO(what, node)	{ ACT_##what, node, 0 }
 
@@ -55,17 +57,6 @@ const struct act *sim_act_next(const struct sim *s, uint32_t lane)
 	const struct act *act = &s->world->lane[lane][s->acts_done[lane]];
 
 	return s->acts_done[lane] < ACTS && act->type ? act : NULL;
-}
-
-bool sim_small_has_leg_acts(const struct sim *s)
-{
-	uint32_t lane, i;
-
-	for (lane = 0; lane < SIM_LANES; lane++)
-		for (i = 0; i < ACTS; i++)
-			if (s->world->lane[lane][i].type == ACT_LEG_FAILS)
-				return true;
-	return false;
 }
 
 bool sim_small_has_writes(const struct sim *s, uint32_t block)
@@ -153,10 +144,10 @@ void sim_act_do(struct sim *s, uint32_t lane)
 		sim_net_changed(s, 100 * US_MS);
 		break;
 	case ACT_LEG_FAILS:
-		nd->leg_fails_until_us = UINT64_MAX;
+		array_lose(s, 1, 1u << nd->nr);
 		break;
 	case ACT_LEG_GOOD:
-		nd->leg_fails_until_us = 0;
+		arrays_return(s, leg_bit(1));
 		break;
 	case ACT_BOOT:
 		sim_node_boot(nd);

@@ -4,7 +4,7 @@
  * both: what all parts hold, without what only tells how it came to that (counters, places in
  * tables, times gone by). A difference too much costs time, one too few a path not taken.
  */
-#include "test/sim/sim.h"
+#include "test/sim/degraded.h"
 
 #include <string.h>
 
@@ -114,7 +114,8 @@ static uint64_t of_node(const struct sim_node *nd, uint64_t h)
 	h = mix(h, nd->boot);
 	h = mix(h, (uint64_t)nd->ring << 32 | nd->group << 16 | nd->view_members << 8 | nd->side);
 	h = mix(h, (uint64_t)nd->is_ctl_busy << 1 | nd->app_runs);
-	h = mix_at(mix_at(h, nd->s, nd->retry_at_us), nd->s, nd->leg_fails_until_us);
+	h = mix_at(mix_at(h, nd->s, nd->retry_at_us), nd->s, nd->probe_at_us);
+	h = MIX(mix(h, arrays_writable(nd)), nd->witness);
 	h = mix_at(h, nd->s, nd->is_up ? 0 : nd->boot_at_us);
 	h = mix_at(h, nd->s, nd->has_daemon ? 0 : nd->daemon_at_us);
 	h = of_entries(nd, h);
@@ -132,11 +133,11 @@ static uint64_t of_node(const struct sim_node *nd, uint64_t h)
 
 /* ---- what all share ---- */
 
-uint64_t sim_small_page_hash(const struct sim *s, uint64_t off)
+uint64_t sim_small_page_hash(const struct sim *s, uint32_t leg, uint64_t off)
 {
 	if (!s->small)
 		return 0;
-	return mix_bytes(off, s->log[0]->page[off / DISK_PAGE_BYTES], DISK_PAGE_BYTES);
+	return mix_bytes(off, s->log[leg]->page[off / DISK_PAGE_BYTES], DISK_PAGE_BYTES);
 }
 
 /* What is asked of the disk, not in which place it stands; all of them: a sum. */

@@ -27,7 +27,7 @@ static void hold(struct sim_mirror *m, uint32_t bio, bool needs_new_table)
 
 uint64_t sim_target_balanced(const struct sim_mirror *m)
 {
-	if (!m->is_target || m->leg_failure || m->km.failed_legs)
+	if (!m->is_target || m->km.failed_legs)
 		return 0;
 	/* membership.c: the daemon has not read the last change yet. */
 	if (m->nd->view_nr != m->nd->ring_nr && !sim_mutant(m->nd->s, MUT_NO_WATCH, 1))
@@ -65,16 +65,6 @@ void sim_target_read_failed(struct sim_mirror *m, uint32_t bio, uint32_t leg)
 
 /* ---- writes ---- */
 
-uint64_t sim_target_failed_writes(const struct sim_mirror *m)
-{
-	uint64_t regions = 0;
-
-	for (uint32_t i = 0; m->is_used && m->is_target && i < m->writes.n; i++)
-		if (m->nd->bio[m->writes.v[i]].has_failed)
-			regions |= 1ull << region_of(m, m->writes.v[i]);
-	return regions;
-}
-
 /* Any further bits must be harmless, so the model does not follow mark_ahead.c's choice. */
 static bool mark_is_durable(struct sim_mirror *m, uint32_t region)
 {
@@ -110,7 +100,7 @@ static void inflight_leave(struct sim_mirror *m, uint32_t bio)
 		sim_kern_wakeup(m);
 }
 
-/* Log format 2, target_degraded.c: a write that waits for a failed leg stays in flight. */
+/* target_degraded.c: a write that waits for a failed leg stays in flight. */
 static void write_continue(struct sim_mirror *m, uint32_t bio)
 {
 	struct sim_bio *b = &m->nd->bio[bio];
@@ -139,7 +129,7 @@ static void write_continue(struct sim_mirror *m, uint32_t bio)
 
 static void write_start(struct sim_mirror *m, uint32_t bio)
 {
-	m->nd->bio[bio].is_started = m->nd->s->degraded;
+	m->nd->bio[bio].is_started = true;
 	if (table_written(m) & ~m->km.failed_legs)
 		sim_kern_write(m, bio);
 	else
@@ -152,8 +142,8 @@ static void write_judge(struct sim_mirror *m, uint32_t bio)
 	bool is_copying = m->rh[region].state == RH_RECOVERING &&
 			  !sim_mutant(m->nd->s, MUT_WRITE_IN_COPY, 1);
 
-	if (m->nd->bio[bio].has_failed || !sim_km_is_usable(m)) {
-		m->log_failure |= !m->nd->bio[bio].has_failed;
+	if (!sim_km_is_usable(m)) {
+		m->log_failure = true;
 		hold(m, bio, true);
 	} else if (m->nd->bio[bio].is_flush) {
 		write_start(m, bio);
@@ -172,24 +162,7 @@ void sim_target_flushed(struct sim_mirror *m, uint32_t bio, uint32_t errors)
 {
 	m->nd->bio[bio].reached_legs &= (uint8_t)~errors;
 	module_legs_failed(m, errors);
-	(m->nd->s->degraded ? write_continue : sim_kern_complete)(m, bio);
-}
-
-static void write_finish(struct sim_mirror *m, uint32_t bio)
-{
-	uint32_t region = region_of(m, bio);
-	bool has_failed = m->nd->bio[bio].has_failed;
-
-	if (has_failed) {
-		sim_mark(m->nd->s, MARK_leg_errors);
-		m->leg_failure = true;
-		sim_km_failed(m, region);
-	}
-	inflight_leave(m, bio);
-	if (has_failed && !sim_mutant(m->nd->s, MUT_FAILED_WRITE_ACKED, 1))
-		hold(m, bio, true);
-	else
-		sim_kern_complete(m, bio);
+	write_continue(m, bio);
 }
 
 void sim_target_map(struct sim_mirror *m, uint32_t bio)
@@ -216,22 +189,18 @@ static void copy_end(struct sim_mirror *m, uint32_t region)
 	bool has_failed = m->copy_errors >> region & 1;
 
 	sim_mark(m->nd->s, has_failed ? MARK_failed_copies : MARK_copies_done);
-	if (has_failed && m->nd->s->degraded) {
+	if (has_failed)
 		sim_km_work_stop(m, region);
-	} else {
-		m->leg_failure |= has_failed;
-		sim_km_set_sync(m, region, !has_failed);
-	}
+	else
+		sim_km_work_done(m, region, true);
 	copy_free(m, region);
 	module_joined_update(m);
 }
 
 static void copy_advance(struct sim_mirror *m, uint32_t region)
 {
-	if (!m->may_copy || m->leg_failure || !module_may_copy(m)) {
+	if (!m->may_copy || !module_may_copy(m)) {
 		sim_km_work_stop(m, region);
-		if (m->may_copy && m->leg_failure)
-			sim_km_failed(m, region);
 		copy_free(m, region);
 	} else if (!m->rh[region].pending || sim_mutant(m->nd->s, MUT_COPY_UNDRAINED, 1)) {
 		sim_kern_copy(m, region);
@@ -267,12 +236,9 @@ void sim_target_leg_done(struct sim_mirror *m, const struct sim_legw *w)
 			copy_end(m, region);
 		return;
 	}
-	if (m->nd->s->degraded)
-		m->nd->bio[w->bio].reached_legs &= (uint8_t)~(w->is_error << w->leg);
-	else
-		m->nd->bio[w->bio].has_failed |= w->is_error;
+	m->nd->bio[w->bio].reached_legs &= (uint8_t)~(w->is_error << w->leg);
 	if (!--m->nd->bio[w->bio].legs_left)
-		(m->nd->s->degraded ? write_continue : write_finish)(m, w->bio);
+		write_continue(m, w->bio);
 }
 
 static void queue_judge(struct sim_mirror *m)

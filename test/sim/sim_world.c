@@ -230,7 +230,7 @@ static void device_draw(struct sim *s)
 	for (b = 0; b < s->region_count; b++)
 		if (!is_classic || sim_chance(s, 4) || s->opts.is_dirty)
 			bits_set(&oos, b);
-	if (s->degraded && is_classic && (is_scripted(s) || sim_chance(s, 2)))
+	if (is_classic && (is_scripted(s) || sim_chance(s, 2)))
 		words = 0;
 	is_filled = !is_classic && sim_chance(s, 2);
 	for_each_leg(leg, s->set.logs) {
@@ -256,7 +256,7 @@ static void geometry_draw(struct sim *s)
 	s->region_count = (uint32_t)sim_between(s, 3, SIM_REGIONS_MAX);
 	if (sim_chance(s, 2))
 		s->region_count = (uint32_t)sim_between(s, 3, 12);
-	if (s->degraded && !sim_chance(s, 10))	/* the size adds cost, and few cases */
+	if (!sim_chance(s, 10))	/* the size adds cost, and few cases */
 		s->region_count = (uint32_t)sim_between(s, 5, 10);
 	/* The applications of the two losing nodes must not be able to lock every block. */
 	if (s->opts.class == CLASS_SPLIT && s->region_count * SIM_PER_REGION <= 2 * SIM_APPS)
@@ -267,18 +267,15 @@ static void geometry_draw(struct sim *s)
 	if (disk_geom_init(&s->geom, SIM_DEV_BYTES, s->region_count, SIM_REGION_SECT,
 			   DISK_SLOTS_MAX, &err))
 		sim_fail(s, "setup", "%s", err.text);
-	snprintf(s->ctr, sizeof(s->ctr), "%u %s%u gen=1 legs=0000000000000abc",
-		 s->region_count * SIM_REGION_SECT,
-		 s->opts.is_core ? "clustered-core " : "clustered-disk 253:2 ", SIM_REGION_SECT);
 }
 
-static void logs_create(struct sim *s, uint8_t *mem)
+static void logs_create(struct sim *s)
 {
 	for_each_leg(leg, s->set.logs) {
 		struct sim_log *log = calloc(1, sizeof(*log));
 
 		CM_ASSERT(log);
-		log->mem = mem + leg * SIM_DEV_BYTES;
+		log->mem = s->dev_mem + leg * SIM_DEV_BYTES;
 		for (uint32_t i = 0; i < SIM_DEV_PAGES; i++)
 			log->page[i] = log->mem + i * DISK_PAGE_BYTES;
 		s->log[leg] = log;
@@ -288,7 +285,7 @@ static void logs_create(struct sim *s, uint8_t *mem)
 struct sim *sim_new(const struct sim_opts *opts, struct sim_result *result,
 		    struct sim_small *small)
 {
-	uint8_t *dev_mem = calloc(opts->is_format2 ? SIM_ARRAYS : 1, SIM_DEV_BYTES);
+	uint8_t *dev_mem = calloc(SIM_ARRAYS, SIM_DEV_BYTES);
 	struct sim *s;
 	uint32_t i;
 
@@ -311,18 +308,16 @@ struct sim *sim_new(const struct sim_opts *opts, struct sim_result *result,
 	for (i = 0; i < 8; i++)
 		(void)next(s);
 	s->node_count = (uint32_t)sim_between(s, opts->class == CLASS_PARTITION ? 2 : 1, SIM_NODES);
-	s->set = (struct leg_set){ .images = 3, .logs = 1 };
-	if (opts->is_format2)
-		arrays_draw(s);
+	arrays_draw(s);
 	if (opts->is_move)
 		move_legs_draw(s);
 	if (opts->node_count)
 		s->node_count = opts->node_count;
 	config_draw(s);
 	geometry_draw(s);
-	if (s->degraded)
-		arrays_configure(s);
-	logs_create(s, dev_mem);
+	arrays_configure(s);
+	s->dev_mem = dev_mem;
+	logs_create(s);
 	if (opts->is_first_copy)
 		first_copy_devices_draw(s);
 	else

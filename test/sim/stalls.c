@@ -17,7 +17,7 @@ static struct guard *guard_of(const struct sim_node *nd, uint32_t leg)
 
 bool array_stalls(const struct sim_node *nd, uint32_t leg)
 {
-	return nd->s->degraded && nd->s->degraded->array[leg].stalled >> nd->nr & 1;
+	return nd->s->degraded->array[leg].stalled >> nd->nr & 1;
 }
 
 enum fate { KEEP, CARRY_OUT, ABANDON };
@@ -182,7 +182,7 @@ bool stalls_keep_requests(struct sim *s)
 
 void guards_node_fenced(struct sim_node *nd)
 {
-	for_each_leg(leg, nd->s->degraded ? leg_set_all(&nd->s->set) : 0)
+	for_each_leg(leg, leg_set_all(&nd->s->set))
 		*guard_of(nd, leg) = (struct guard){ .prompt_us = nd->s->now_us };
 }
 

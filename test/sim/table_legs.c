@@ -6,14 +6,14 @@ uint32_t table_written(const struct sim_mirror *m)
 {
 	const struct sim *s = m->nd->s;
 
-	if (s->degraded && m->is_target)
+	if (m->is_target)
 		return m->km.legs.written & s->set.images;
 	return m->layout.legs ? m->layout.legs : s->set.images;
 }
 
 static uint32_t default_leg(const struct sim_mirror *m)
 {
-	if (!m->nd->s->degraded || !m->is_target)
+	if (!m->is_target)
 		return m->default_leg;
 	if (sim_mutant(m->nd->s, MUT_COPY_FROM_FIRST, 1))
 		return leg_next(m->km.legs.written, 0);
@@ -55,8 +55,6 @@ void layout_legs_failed(struct sim_mirror *m, uint32_t legs, bool is_write)
 {
 	uint32_t valid;
 
-	if (!m->nd->s->degraded)
-		return;
 	m->leg_failure = true;
 	m->error_legs |= legs;
 	m->unreported_legs |= is_write ? legs : legs & ~m->layout.write_only;

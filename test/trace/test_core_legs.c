@@ -194,6 +194,23 @@ static const char kept_active_without_first[] =
 	CHANGE "cut 1 1\n" DO("pin 1") IS("pinned 1", "refused: no witness")
 	DO("pin 1 1") LAYOUT(2, 1) STATES("failed current, missed 16");
 
+/* The mirror may have run on B since node 1 saw it fail. */
+static const char was_inactive[] =
+	IN_SYNC(core) START_2 TARGET(1) TARGET(2) FAILS(2)
+	POWER_CUT(2, 2) DO("pin 1") IS("pinned 1", "refused: no witness");
+
+/* ---- kernels that the first member does not know ---- */
+
+static const char unreplayed_table[] =
+	LOADED(core) DO("orphans 2 1") DO("pin 1")
+	STATES("current syncing, missed 16, waits for 2");
+
+/* Node 2's cmirrord asks to join with a table that runs, and dies before it has a slot. */
+static const char joiner_dies[] =
+	"noclvmd\n" LOADED(core) DO("pin 1") "kctr 2 100 ...\n" DO("klook 2 100 3 0 0")
+	"stop 2\n" DO("view 2 1") ANSWER(1, to start, 0)
+	STATES("current syncing, missed 16, waits for 2");
+
 /* ---- dirty bits in memory ---- */
 
 static const char missed[] =
@@ -264,6 +281,9 @@ static void starts(void)
 	trace_play("and the marks", forced_marked_leg);
 	trace_play("current legs stay current through an online change", kept_active);
 	trace_play("which survives the first leg, with the witnesses", kept_active_without_first);
+	trace_play("a node that was inactive needs them for an old failure too", was_inactive);
+	trace_play("the first member waits for a node with unknown tables", unreplayed_table);
+	trace_play("and for one that has tried to join with a running table", joiner_dies);
 }
 
 static void dirty_bits(void)
