@@ -5,6 +5,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,14 +14,23 @@
 #include <unistd.h>
 
 #include "daemons/cmirrord/host.h"
+#include "lib/daemon/witness.h"
 #include "lib/kernel/kch_connector.h"
 #include "test/lib/tap.h"
 
 #define LUID	0xffff888012345600u
 
-static char dir[64], ctl_path[96], log_path[96], small_path[96];
-/* CTR lines on log_path: of the usual table, and of those that may follow it in a change. */
-static char usual[256], longer[256], shorter[256];
+/* The devices are files in the working directory, which also stands for /run. */
+#define LOG_DEV		"1:0"
+#define SMALL_DEV	"1:1"
+#define STATE_DIR	"state"
+#define DISK(len, dev, region) \
+	#len " clustered-disk /dev/null " #region " gen=2 images=2 ids=a,b,c logs=-,-," dev
+#define CORE(len, region) #len " clustered-core " #region " gen=2 images=2 ids=a,b logs=-,-"
+
+/* CTR lines: of the usual table, and of those that may follow it in a change. */
+static const char usual[] = DISK(65536, LOG_DEV, 1024), longer[] = DISK(131072, LOG_DEV, 1024),
+		  shorter[] = DISK(64512, LOG_DEV, 1024);
 static int kernel;		/* our end */
 static struct loop *loop;
 static uint32_t seq;
@@ -37,8 +47,8 @@ static int hold_fd = -1;
 static struct host *host_start(void)
 {
 	struct host_config config = {
-		.provider = "local", .kch_ops = &fake_ops, .ctl_path = ctl_path, .run_dir = dir,
-		.state_dir = dir,
+		.provider = "local", .kch_ops = &fake_ops, .ctl_path = "sock", .run_dir = ".",
+		.state_dir = STATE_DIR,
 	};
 	struct host *host = NULL;
 	struct cm_errmsg err = {.text = ""};
@@ -146,15 +156,12 @@ static void test_unknown(void)
 
 static void test_bad_ctr(void)
 {
-	char args[256];
-
 	IS_INT(ctr_of("a", 1, 3, " ").error, -EINVAL, "no arguments");
 	IS_INT(ctr_of("a", 1, 3, "64 snapshot-log 8").error, -EINVAL, "a type that is not ours");
-	IS_INT(ctr_of("a", 1, 3, "64 clustered-core 3").error, -EINVAL, "region size 3");
-	IS_INT(ctr_of("a", 1, 3, "999999999999 clustered-core 2").error, -E2BIG, "regions");
-	IS_INT(ctr_of("a", 1, 3, "64 clustered-disk 511:9 2").error, -ENODEV, "no such device");
-	snprintf(args, sizeof(args), "64 clustered-disk %s 2", small_path);
-	IS_INT(ctr_of("a", 1, 3, args).error, -ENOSPC, "a log too small");
+	IS_INT(ctr_of("a", 1, 3, CORE(64, 3)).error, -EINVAL, "region size 3");
+	IS_INT(ctr_of("a", 1, 3, CORE(999999999999, 2)).error, -E2BIG, "regions");
+	IS_INT(ctr_of("a", 1, 3, DISK(64, "511:9", 2)).error, -ENODEV, "no such device");
+	IS_INT(ctr_of("a", 1, 3, DISK(64, SMALL_DEV, 2)).error, -ENOSPC, "a log too small");
 	IS_INT(ask_error(KABI_GET_SYNC_COUNT), -ESRCH, "nothing is left of them");
 }
 
@@ -214,7 +221,7 @@ static void test_life(struct host *host)
 	IS_U64(size, 1024, "region size");
 
 	IS_INT(ctr_of("LVM-test", LUID + 64, 3, longer).error, -EBUSY, "another geometry");
-	IS_INT(ctr_of("LVM-test", LUID + 64, 3, "65536 clustered-core 1024").error, -EBUSY,
+	IS_INT(ctr_of("LVM-test", LUID + 64, 3, CORE(65536, 1024)).error, -EBUSY,
 	       "another type");
 	reply = ctr_of("LVM-test", LUID + 64, 2, usual);
 	IS_INT(reply.error, 0, "a second table, by a kernel of version 2");
@@ -224,7 +231,7 @@ static void test_life(struct host *host)
 	IS_INT(ask_error(KABI_MARK_REGION), 0, "MARK");
 	IS_INT(ask_error(KABI_FLUSH), 0, "FLUSH");
 	OK(host_has_live(host), "an instance runs");
-	IS_INT(ctr_of("LVM-other", LUID + 128, 3, "64 clustered-core 2").error, 0, "another log");
+	IS_INT(ctr_of("LVM-other", LUID + 128, 3, CORE(64, 2)).error, 0, "another log");
 }
 
 /* As a process that was killed: its successor finds the file and asks for nothing but a replay. */
@@ -414,7 +421,7 @@ static void test_nothing_inherited(void)
 {
 	const uint64_t next = LUID + 64;
 	struct host *host = host_start();
-	const char *args = "65536 clustered-core 1024 nosync";
+	const char *args = DISK(65536, LOG_DEV, 1024) " nosync";
 	static struct cml_status status;
 
 	if (!host)
@@ -527,7 +534,7 @@ static void test_damaged(void)
 	struct cm_errmsg err;
 	struct host *host;
 
-	if (!OK(!persist_open(dir, "LVM-test", "64 clustered-core 2", 64, &persist, &err), "file"))
+	if (!OK(!persist_open(".", "LVM-test", CORE(64, 2), 64, &persist, &err), "file"))
 		return;
 	persist.head->luid[0] = persist.head->luid[1] = LUID;
 	persist.head->is_suspended[0] = persist.head->is_suspended[1] = 1;
@@ -535,9 +542,9 @@ static void test_damaged(void)
 	host = host_start();
 	if (!host)
 		return;
-	IS_INT(ctr_replay(LUID, "64 clustered-core 2"), 0, "a CTR that looks replayed");
+	IS_INT(ctr_replay(LUID, CORE(64, 2)), 0, "a CTR that looks replayed");
 	IS_INT(ask_error(KABI_GET_REGION_SIZE), -EINVAL, "and was not: 0 would be its end");
-	IS_INT(ctr_of("LVM-test", LUID, 3, "64 clustered-core 2").error, 0, "the next try");
+	IS_INT(ctr_of("LVM-test", LUID, 3, CORE(64, 2)).error, 0, "the next try");
 	IS_INT(ask_error(KABI_GET_REGION_SIZE), 0, "has one");
 	IS_INT(ask(&dtr).error, 0, "DTR");
 	loop_once(loop, 10);
@@ -602,7 +609,7 @@ static void slots_move(void)
 	struct disk_geom geom;
 	struct disk_sb sb;
 	uint32_t copy, i;
-	int fd = open(log_path, O_RDWR);
+	int fd = open(LOG_DEV, O_RDWR);
 
 	OK(!disk_geom_init(&geom, 4 << 20, 64, 1024, DISK_SLOTS_MAX, NULL), "layout");
 	for (copy = 0; copy < 2; copy++) {
@@ -628,7 +635,7 @@ static void test_elsewhere(void)
 	IS_INT(ctr_of("LVM-test", LUID, 3, usual).error, 0, "CTR");
 	IS_INT(ask_error(KABI_RESUME) | ask_error(KABI_MARK_REGION), 0, "a log in use");
 	close(kernel);		/* it crashes */
-	persist_remove(dir, "LVM-test");
+	persist_remove(".", "LVM-test");
 	slots_move();
 	host = host_start();
 	if (!host)
@@ -642,28 +649,33 @@ static void test_elsewhere(void)
 	all_end(host, LUID + 64);
 }
 
+static bool device_make(const char *name, off_t bytes)
+{
+	int fd = open(name, O_RDWR | O_CREAT, 0600);
+
+	return fd >= 0 && !ftruncate(fd, bytes) && !close(fd);
+}
+
+static int file_remove(const char *path, const struct stat *st, int flag, struct FTW *ftw)
+{
+	(void)st;
+	(void)flag;
+	(void)ftw;
+	return remove(path);
+}
+
 int main(void)
 {
 	struct host *host;
-	char file[128];
-	int fd;
+	char dir[64];
 
 	alarm(tap_hang_limit(120));
-	snprintf(dir, sizeof(dir), "./t_host.%d", (int)getpid());
-	if (!OK(!mkdir(dir, 0700), "a folder"))
+	snprintf(dir, sizeof(dir), "t_host.%d", (int)getpid());
+	if (!OK(!mkdir(dir, 0700) && !chdir(dir) && !mkdir(STATE_DIR, 0700), "a folder"))
 		return tap_done();
-	snprintf(ctl_path, sizeof(ctl_path), "%s/sock", dir);
-	snprintf(file, sizeof(file), "%s/logdev", dir);
-	fd = open(file, O_RDWR | O_CREAT, 0600);
-	OK(fd >= 0 && !ftruncate(fd, 4 << 20) && realpath(file, log_path), "a log device");
-	close(fd);
-	snprintf(usual, sizeof(usual), "65536 clustered-disk %s 1024", log_path);
-	snprintf(longer, sizeof(longer), "131072 clustered-disk %s 1024", log_path);
-	snprintf(shorter, sizeof(shorter), "64512 clustered-disk %s 1024", log_path);
-	snprintf(file, sizeof(file), "%s/small", dir);
-	fd = open(file, O_RDWR | O_CREAT, 0600);
-	OK(fd >= 0 && !ftruncate(fd, 65536) && realpath(file, small_path), "a small one");
-	close(fd);
+	log_copies_use_files();
+	OK(device_make(LOG_DEV, 4 << 20), "a log device");
+	OK(device_make(SMALL_DEV, 65536), "a small one");
 
 	host = host_start();
 	if (host) {
@@ -690,8 +702,11 @@ int main(void)
 		hold_fd = -1;
 		test_elsewhere();
 	}
-	unlink(log_path);
-	unlink(small_path);
-	OK(!rmdir(dir), "no file is left in /run");
+	unlink(LOG_DEV);
+	unlink(SMALL_DEV);
+	OK(!witness_files_remove(".", (struct witness_version){ disk_uuid_hash("LVM-test"),
+								UINT64_MAX }), "the witness goes");
+	(void)nftw(STATE_DIR, file_remove, 4, FTW_DEPTH | FTW_PHYS);
+	OK(!chdir("..") && !rmdir(dir), "no file is left in /run");
 	return tap_done();
 }
