@@ -61,11 +61,15 @@ heard 'the mirror fails and is deactivated' "PropertiesChanged Manager
 LogFailed Manager $data vg/data 2 two 109000000
 Completed Job/2 false the mirror is not active here any more
 InterfacesRemoved Job/2
-InterfacesRemoved $data"
+InterfacesRemoved $data
+InterfacesRemoved $data/Leg/0
+InterfacesRemoved $data/Leg/1"
 
 report "$resync; s/life=7/life=8/"
 heard 'another cmirrord counts anew' "InterfacesAdded Job/3
 InterfacesAdded $data
+InterfacesAdded $data/Leg/0
+InterfacesAdded $data/Leg/1
 InterfacesAdded Node/1
 PropertiesChanged Manager
 LegFailed Manager $data vg/data 1 one 100000000"
@@ -86,15 +90,14 @@ within 10 shows "$data InSyncRegions=1000"
 within 10 agrees
 seen=$((seen + $(signals | wc -l)))
 
-# Log format 2: the second leg fails, and node 1 still lacks it.
-legs='legs_count=2\nlegs_images=3\nlegs_logs=3\nlegs_gen=4\nlegs_live=1\nlegs_current=1'
-legs+='\nlegs_since_s=0 103\nlegs_missed=0 2\nlegs_unreached_by=0 1\nis_committed=1'
+# The second leg fails, and node 1 still lacks it.
+legs='s/legs_gen=3/legs_gen=4/; s/legs_live=3/legs_live=1/; s/legs_current=3/legs_current=1'
+legs+='\nlegs_since_s=0 103\nlegs_missed=0 2\nlegs_unreached_by=0 1/'
 events=''
 event 2 leg-failed 1 LVM-data; event 3 leg-changed 0 'LVM-data\nleg=1\ncondition=failed'
-report "$resync; s/life=7/life=8/; s/event_last=1/event_last=3/; s/^sent_msgs.*/&\n$legs/" "$events"
-heard 'a leg fails' "InterfacesAdded $data/Leg/0
-InterfacesAdded $data/Leg/1
-PropertiesChanged $data
+report "$resync; s/life=7/life=8/; s/event_last=1/event_last=3/; $legs" "$events"
+heard 'a leg fails' "PropertiesChanged $data
+PropertiesChanged $data/Leg/1
 LegFailed Manager $data vg/data 1 one 102000000
 LegStateChanged Manager $data vg/data 1 failed 103000000"
 for value in '/Leg/0 State=current' '/Leg/1 '{State=failed,StateSince=103000000} \
