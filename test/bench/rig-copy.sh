@@ -6,7 +6,7 @@
 #		--install DIR THIS_FILE OTHER.ko [ROUNDS]
 #
 # The builds take turns. Each copies random data over other data, then over the same data, and then
-# zeros over zeros. A core log is the worst case: the module must find out that the legs differ.
+# zeros over zeros. A blank log is the worst case: the module must find out that the legs differ.
 mib=512 rounds=${2:-9}
 cp "$1" "$RIG_DIR/other.ko"
 
@@ -16,9 +16,12 @@ set -e
 exec 3<> <(:)
 sparse=/sys/module/dm_log_cmirror/parameters/sparse_device
 [ ! -e \$sparse ] || echo "\$(< /sys/block/ubdb/dev) \$(< /sys/block/ubdb/diskseq)" > \$sparse
+[ -e /dev/mapper/log ] || dmsetup create log --table '0 2048 linear /dev/ubdc 0'
+dd if=/dev/zero of=/dev/mapper/log bs=1M count=1 oflag=direct status=none
+log=\$(dmsetup info -c --noheadings -o devno log)
 dmsetup create --notable copy
-dmsetup load copy --table '0 $((mib * 2048)) cmirror cmirror-core 2 copy 4096 \
-	2 /dev/ubda 0 /dev/ubdb 0 1 handle_errors'
+dmsetup load copy --table "0 $((mib * 2048)) cmirror cmirror-disk 7 copy \$log 4096 \
+	gen=2 images=2 ids=a,b,c logs=-,-,\$log 2 /dev/ubda 0 /dev/ubdb 0 1 handle_errors"
 from=\${EPOCHREALTIME/./}
 dmsetup resume --noudevsync copy
 until read -r a b < /sys/block/ubda/inflight && ((a + b == 0)) &&

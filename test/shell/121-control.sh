@@ -11,17 +11,17 @@ disk leg0 16M
 disk leg1 16M
 daemon_start
 geometry="len_sect=32768 region_size_sect=1024"
-pre="preflight uuid=cmt-121 type=clustered-disk logdev=$(majmin $log)"
+pre=$(preflight_of cmt-121 "$(majmin $log)")
 
 answers "$pre $geometry" ok
-answers "$pre $geometry gen=3 legs=0123456789abcdef" ok
+answers "$pre $geometry legs=0123456789abcdef" ok
 answers "$pre len_sect=32768 region_size_sect=1000" "error -22 *power of two*"
 answers "$pre len_sect=999999999999 region_size_sect=2" "error -7 *larger region size*"
 answers "preflight type=clustered-core $geometry" "error -22 *uuid*"
-answers "preflight uuid=cmt-121 type=clustered-core $geometry" ok
-answers "preflight uuid=cmt-121 logdev=511:9 $geometry" "error -19 *511:9*"
-answers "preflight uuid=cmt-121 logdev=$(majmin $small) $geometry" "error * *small*"
-answers "preflight uuid=cmt-121 logdev=nonsense $geometry" "error -22 *nonsense*"
+answers "$(preflight_of cmt-121 core) $geometry" ok
+answers "$(preflight_of cmt-121 511:9) $geometry" "error -19 *511:9*"
+answers "$(preflight_of cmt-121 "$(majmin $small)") $geometry" "error * *small*"
+answers "$(preflight_of cmt-121 nonsense) $geometry" "error -22 *nonsense*"
 
 # what lvcreate leaves: a kernel's header over what was there before; without it: refused
 fill $log

@@ -15,7 +15,7 @@ bad() { # bad BLOCK...: these and no others
 	dust clearbadblocks > /dev/null
 	for block; do dust addbadblock $block; done
 }
-pre="preflight uuid=cmt-130 logdev=$(majmin $log) len_sect=32768 region_size_sect=1024"
+pre="$(preflight_of cmt-130 "$(majmin $log)") len_sect=32768 region_size_sect=1024"
 passes() { answers "$pre" ok; }
 is_refused() { answers "$pre" "error -5 *cannot be read: Input/output error"; }
 dust enable

@@ -10,8 +10,12 @@
 hung=12 size_sect=8192
 
 mirror_add() { # mirror_add NUMBER SECOND_LEG
-	local at=$((($1 + 1) * size_sect))
-	on 1 "dmsetup create m$1 --table '0 $size_sect cmirror cmirror-core 3 log-$1 2048 nosync \
+	local at=$((($1 + 1) * size_sect)) log
+	on 1 dmsetup create "log$1" --table "0 2048 linear /dev/ubdc $((2 * size_sect + $1 * 2048))"
+	on 1 dd if=/dev/zero "of=/dev/mapper/log$1" bs=1M count=1 oflag=direct status=none
+	log=$(on 1 dmsetup info -c --noheadings -o devno "log$1")
+	on 1 "dmsetup create m$1 --table '0 $size_sect cmirror cmirror-disk 8 log-$1 $log 2048 \
+		nosync gen=2 images=2 ids=a,b,c logs=-,-,$log \
 		2 /dev/ubda $at $2 $at 1 handle_errors'"
 }
 memory_kib() { on 1 cat /proc/meminfo | awk -v key="$1:" '$1 == key { print $2 }'; }
@@ -46,5 +50,6 @@ bg_wait writers 60
 for nr in $(seq 0 $hung); do
 	on 1 "dd if=/dev/mapper/m$nr bs=4M iflag=direct status=none | cmp - /host/data &&
 		dmsetup remove --retry m$nr"
+	wait_for 20 "a closed log" on 1 dmsetup remove "log$nr"
 done
 on 1 dmsetup remove --retry array

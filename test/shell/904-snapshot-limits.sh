@@ -20,9 +20,10 @@ echo "== room for one more"
 on 1 "dmsetup create --concise 'void0,,,,0 128 zero;void1,,,,0 128 zero'"
 legs=$(on 1 dmsetup info -c --noheadings -o devno void0 void1 | sed 's/$/ 0/' | xargs)
 udev_stop
+# These are tables of moves, which start without a question to clvmd.
 on 1 "for i in {1..$((maximum - 3))}; do
-		echo other\$i,,,,0 128 cmirror cmirror-core 3 other\$i 128 nosync 2 $legs \
-			1 handle_errors
+		echo other\$i,,,,0 128 cmirror cmirror-core 7 other\$i 128 nosync \
+			gen=2 images=2 'ids=a\,ffffffff' 'logs=-\,-' 2 $legs 1 handle_errors
 	done | paste -sd ';' | xargs -d '\\n' dmsetup create --concise"
 udev_start
 refusal_keeps lv_layout 'so 2 more do not fit.*-m0' lvcreate -s -L3M -n set vg/one vg/two

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# For the 14x scripts: the mirror cmt with log format 2, on arrays 0 and 1 that can fail. The
+# For the 14x scripts: the mirror cmt with a mirrored log, on arrays 0 and 1 that can fail. The
 # script plays clvmd's part. Sourced first.
 # shellcheck source=test/shell/lib/one.sh
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/one.sh"
@@ -37,8 +37,7 @@ replies() {
 pin_request="pin uuid=$uuid client=${client:-connector}"
 
 table_of() { # table_of FIRST SECOND [WORD]
-	table_ours "$uuid" $dm/cmt-log 1024 "$dm/cmt-$1" "$dm/cmt-$2" -- \
-		gen=2 "${leg_args[@]}" "${@:3}"
+	table_ours "$uuid" $dm/cmt-log 1024 "$dm/cmt-$1" "$dm/cmt-$2" -- "${leg_args[@]}" "${@:3}"
 }
 
 # The table for the layout that the pin was given.

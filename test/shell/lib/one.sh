@@ -149,25 +149,45 @@ disk() {
 majmin() { printf '%d:%d' "0x$(stat -L -c %t "$1")" "0x$(stat -L -c %T "$1")"; }
 sectors() { blockdev --getsz "$1"; }
 
+# leg_words LOG [COUNT]: the log arguments that name two legs, or COUNT, and a single log. LOG is
+# major:minor, or "core". Another log device gets another id.
+leg_words() {
+	local count=${2-2} ids logs
+	ids=$(seq -s , "$count")
+	logs=${ids//[0-9]/-}
+	[ "$1" = core ] || ids+=,${1/:/f} logs+=,$1
+	echo "images=$count ids=$ids logs=$logs"
+}
+
+# preflight_of UUID LOG: a preflight request without its geometry. LOG is as for leg_words.
+preflight_of() {
+	local type="type=clustered-disk logdev=$2"
+	[ "$2" != core ] || type=type=clustered-core
+	echo "preflight uuid=$1 $type gen=2 leg_args=\"$(leg_words "$2")\""
+}
+
 # table_ours UUID LOG REGION_SECT LEG... [-- WORD...]: the line of a clustered mirror as long as
-# its first leg. LOG: a device, or "core". WORDs after -- go behind the region size (nosync, gen=1
-# ...).
+# its first leg. LOG: a device, or "core". WORDs after -- go behind the region size: nosync, or
+# other arguments than those of leg_words.
 table_ours() {
 	local uuid=$1 log=$2 region=$3 legs=() words=() args leg line type=userspace
 	shift 3
 	while [ $# -gt 0 ] && [ "$1" != -- ]; do legs+=("$1"); shift; done
 	[ $# = 0 ] || { shift; words=("$@"); }
+	[ "$log" = core ] || log=$(majmin "$log")
+	# shellcheck disable=SC2207 # words
+	[[ ${words[*]} == *ids=* ]] || words+=($(leg_words "$log" ${#legs[@]}))
+	words+=(gen=2)
 	if [ -n "${RIG_MODULE-}" ] && [ "$log" = core ]; then
 		args=("$uuid" "$region" "${words[@]}")
 		type=cmirror-core
 	elif [ -n "${RIG_MODULE-}" ]; then
-		args=("$uuid" "$(majmin "$log")" "$region" "${words[@]}")
+		args=("$uuid" "$log" "$region" "${words[@]}")
 		type=cmirror-disk
 	elif [ "$log" = core ]; then
 		args=("$uuid" integrated_flush clustered-core "$region" "${words[@]}")
 	else
-		args=("$uuid" integrated_flush clustered-disk "$(majmin "$log")" "$region")
-		args+=("${words[@]}")
+		args=("$uuid" integrated_flush clustered-disk "$log" "$region" "${words[@]}")
 	fi
 	line="0 $(sectors "${legs[0]}") ${RIG_MODULE:+c}mirror $type ${#args[@]} ${args[*]}"
 	line+=" ${#legs[@]}"
