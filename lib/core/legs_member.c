@@ -76,6 +76,9 @@ void legs_kernel_look(struct cml *log, const struct kmod_look *look)
 	if (log->km.luid == look->luid || (look->ask & CMIRROR_ASK_STOP))
 		for_each_leg(nr, look->failed_legs)
 			legs_error(log, leg_bit(nr), look->leg_error[nr]);
+	/* The join forgets these errors, and a core log has no slot whose bits stand for them. */
+	if ((look->ask & CMIRROR_ASK_STOP) && look->failed_legs && !cml_is_whole(log))
+		log->unswept_failed = true;
 	if (log->km.luid != look->luid)
 		return;
 	member->has_looked = true;
