@@ -4,7 +4,7 @@
  * daemon that is back has heard of it.
  *
  * In all of them instance 100 runs, and region 3 is marked on disk by it. A write of it has failed
- * on a leg, and is held; no daemon has heard of it. Whatever comes then, region 3 stays marked
+ * on leg B, and is held; no daemon has heard of it. Whatever comes then, region 3 stays marked
  * until it is out of sync on disk (hazard L27).
  */
 #include "test/lib/tap.h"
@@ -12,8 +12,8 @@
 #include "test/trace/trace.h"
 
 #define LOOK_ASKS(luid) "klook 1 " luid " 2 2 0 ...\n"
-#define LOOK_RUNS "klook 1 100 3 0x100 0 3 ...\n"
-#define LOOK_ENDS "klook 1 100 5 0x104 8 3 ...\n"
+#define LOOK_RUNS "klook 1 100 3 0 0 2 ...\n"
+#define LOOK_ENDS "klook 1 100 5 4 8 2 ...\n"
 
 #define RUNS \
 	"nosync\n" START_1 \
@@ -66,7 +66,7 @@ static const char exchanged[] =
 /* Its suspend waits already when the daemon is back. */
 static const char stop_is_first[] =
 	BACK
-	"klook 1 100 5 0x104 8 3\n"
+	"klook 1 100 5 4 8 2\n"
 	"> 1 reply POSTSUSPEND 0\n"
 	NEXT("101")
 	"flow ...\n"
@@ -343,9 +343,9 @@ static const char core_alone[] =
 	"legs 1 ...\n"
 	LOOK_ASKS("100")
 	"flow ...\n"
-	"klook 1 100 3 0 0 3 ...\n"
+	"klook 1 100 3 0 0 2 ...\n"
 	"flow ...\n"
-	"klook 1 100 5 0x104 8 3 ...\n"
+	"klook 1 100 5 4 8 2 ...\n"
 	"flow ...\n"
 	NEXT("101")
 	"flow ...\n"

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* test_pushes.c - screenplays of a module that runs: what it is told, and when. */
-#include <stdio.h>
-
-#include "kmod/uapi/cmirror.h"
 #include "test/lib/tap.h"
 #include "test/trace/prologue.h"
 #include "test/trace/trace.h"
@@ -63,13 +60,10 @@ static const char left_claim[] =
 	"> 2 send PROPOSE 0 to 16\n"
 	"deliver\n"
 	"> 1 push freeze\n"
-	"klook 1 100 3 0 0 3\n"
-	"> 1 send OOS_SET 0x8\n"
-	"> 1 send HEALTH\n"
+	"suspect 2 8\n"
+	"> 2 send OOS_SET 0x8\n"
 	"deliver\n"
 	"> 1 push out 3\n"
-	"> 1 push mode all\n"
-	"> 1 push failed 3\n"
 	"> 1 push mode all\n"
 	"> 1 write oos\n";
 
@@ -109,25 +103,6 @@ static const char frozen[] =
 	"kfrozen 1 8\n"
 	"> 1 send ACK 0x8\n";
 
-/* The module says what has failed until it is told that all know. */
-static const char *many_failed(void)
-{
-	static char script[8192];
-	size_t len = (size_t)snprintf(script, sizeof(script), "regions 128\nnosync\n" BOTH_RUN);
-
-	for (int r = 1; r <= CMIRROR_LIST_MAX; r++)
-		len += (size_t)snprintf(script + len, sizeof(script) - len,
-					"klook 1 100 3 0 0 %d ...\n", r);
-	snprintf(script + len, sizeof(script) - len,
-		"klook 1 100 3 0 0 0\n"
-		"deliver ...\n"
-		"klook 1 100 3 0 0 2\n"
-		"klook 1 100 3 0 0 0\n"
-		"> 1 send OOS_SET 0x1\n"
-		"> 1 send HEALTH\n");
-	return script;
-}
-
 int main(void)
 {
 	trace_play("without quorum it marks nothing new", quorum);
@@ -136,6 +111,5 @@ int main(void)
 	trace_play("it hears of a region that has left a claim", left_claim);
 	trace_play("it hears of the claims there are when it starts", claimed);
 	trace_play("what it has written is not copied", frozen);
-	trace_play("of many failures one waits for a place, none is said twice", many_failed());
 	return tap_done();
 }

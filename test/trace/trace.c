@@ -166,8 +166,7 @@ static bool play_module(struct trace_node *n, const struct line *l)
 						      .state = (uint8_t)number(l, 3),
 						      .ask = (uint32_t)number(l, 4),
 						      .marks = (uint8_t)number(l, 5),
-						      .has_failed = l->word_count > 6,
-						      .failed = number(l, 6) });
+						      .failed_legs = (uint32_t)number(l, 6) });
 	else if (!strcmp(cmd, "close"))
 		trace_close(n);
 	else if (!strcmp(cmd, "show"))

@@ -41,7 +41,7 @@
  *	orphans N COUNT		kernel instances of a former daemon that have not come back
  *	kctr N LUID		a table with the module is made
  *	klook N LUID STATE ASK MARKS [FAILED]	what that table says (uapi/cmirror.h): MARKS are the
- *				marks of regions 0 to 7, FAILED a region that a leg has failed in
+ *				marks of regions 0 to 7, FAILED the legs that a write has failed on
  *	kfrozen N WRITTEN	it has frozen the claim it heard of last; WRITTEN like MARKS
  *	kwrite N MARKS		the module writes these marks into the slot, by itself
  *	kreads N		which legs the module was last told that it may read

@@ -121,10 +121,9 @@ void trace_flow(struct trace *t);
 /* ---- trace_kmod.c: the module, and what is on disk ---- */
 
 struct trace_klook {
-	uint64_t luid, failed;
-	uint32_t ask;
+	uint64_t luid;
+	uint32_t ask, failed_legs;
 	uint8_t state, marks;
-	bool has_failed;
 };
 
 void trace_kctr(struct trace_node *n, uint64_t luid);

@@ -26,8 +26,7 @@ void trace_klook(struct trace_node *n, const struct trace_klook *klook)
 	look.luid = klook->luid;
 	look.state = klook->state;
 	look.ask = klook->ask;
-	look.failed_count = klook->has_failed;
-	look.failed[0] = klook->failed;
+	look.failed_legs = klook->failed_legs;
 	if (look.ask & CMIRROR_ASK_STOP) {
 		marks[0] = klook->marks;
 		ev.buf = marks;

@@ -167,7 +167,7 @@ static void fx_push(struct trace_node *n, const struct kmod_push *push)
 		[KMOD_PUSH_FREEZE] = "freeze", [KMOD_PUSH_THAW] = "thaw",
 		[KMOD_PUSH_REGION_OUT] = "out", [KMOD_PUSH_CLAIM] = "claim",
 		[KMOD_PUSH_CLAIM_CUT] = "cut", [KMOD_PUSH_CLAIM_END] = "end",
-		[KMOD_PUSH_FAILED_DONE] = "failed", [KMOD_PUSH_LEGS] = "legs",
+		[KMOD_PUSH_LEGS] = "legs",
 	};
 
 	if (push->type == KMOD_PUSH_FREEZE) {
@@ -188,7 +188,7 @@ static void fx_push(struct trace_node *n, const struct kmod_push *push)
 		trace_out(n->t, "%u push mode %s%s\n", n->nodeid,
 			  push->mode == CMIRROR_MODE_ALL ? "all" : "none",
 			  push->oos_durable ? " durable" : "");
-	else if (push->type == KMOD_PUSH_REGION_OUT || push->type == KMOD_PUSH_FAILED_DONE)
+	else if (push->type == KMOD_PUSH_REGION_OUT)
 		trace_out(n->t, "%u push %s %llu\n", n->nodeid, name[push->type],
 			  (unsigned long long)push->region_nr);
 	else
