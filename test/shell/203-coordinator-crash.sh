@@ -9,7 +9,7 @@
 mirror data 48M
 wait_sync vg/data
 writers_start /dev/vg/data 3600 2048 100
-sleep 5
+load_continues
 coordinator=$(get_status 2 coordinator)
 [ "$coordinator" = 1 ] || die "coordinator is '$coordinator', not the lowest node"
 crash_fenced 1

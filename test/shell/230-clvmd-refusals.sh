@@ -32,8 +32,7 @@ wait_for 20 "a refusal" refused 'clvmd is not running on n3: start it'
 on 3 clvmd
 
 on 3 'kill -9 $(cat /run/cmirrord.pid)'
-sleep 1
-refused 'n3: cmirrord is not running: start it'
+wait_for 20 "a refusal" refused 'n3: cmirrord is not running: start it'
 on 3 cmirrord
 
 on 2 lvchange --addtag cmirror_new vg/data
@@ -47,10 +46,10 @@ on 2 lvchange -an vg/data
 
 wait_for 30 "activation" on 1 lvchange -asy vg/data
 check_active vg/data "1 2 3"
-on 3 "exec sleep 30 < /dev/vg/data > /dev/null 2>&1 &"
+device_hold 3 /dev/vg/data
 check_refusal 1 'n3: vg/data is in use \(open count 1\)' lvchange -an vg/data
 check_active vg/data "1 2 3"
-on 3 'pkill -x sleep'
+device_release 3
 on 1 lvchange -an vg/data
 check_inactive vg/data "1 2 3"
 

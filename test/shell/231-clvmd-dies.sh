@@ -24,11 +24,11 @@ wait_for 30 "activation" on 1 lvchange -asy vg/data
 check_active vg/data "1 2 3"
 
 # a clvmd is killed and comes back: mirrors go on, and it knows them
-writers_start /dev/vg/data 12 512
+writers_start /dev/vg/data 3600 512
 on 2 'pkill -9 -x clvmd; sleep 1; clvmd'
 on 3 'pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done; clvmd'
 wait_for 20 "all nodes in clvmd's table" on 1 lvchange -asy vg/data
-writers_wait
+writers_finish
 on 1 lvchange -an vg/data
 check_inactive vg/data "1 2 3"
 on 1 lvchange -asy vg/data

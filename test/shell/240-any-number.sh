@@ -13,7 +13,7 @@ writers_wait
 for n in $all; do writers_check "$n" /dev/vg/data; done
 if [ "$RIG_NODES" -ge 3 ]; then
 	writers_start /dev/vg/data 3600 1024 60
-	sleep 3
+	load_continues
 	crash_fenced "$RIG_NODES"
 	writers_finish
 	wait_sync vg/data

@@ -11,7 +11,7 @@ coordinator() { get_status 1 coordinator; }
 mirror data 48M
 wait_sync vg/data
 writers_start /dev/vg/data 3600 2048 100
-sleep 3
+load_continues
 kill_daemon 2
 for i in 1 2 3 4 5 6; do
 	sleep 11
@@ -32,7 +32,7 @@ first=$(coordinator)
 dead=$((first % 3 + 1)) alive=$(((first + 1) % 3 + 1))
 rm -f "$RIG_DIR/writers"
 writers_start /dev/vg/data 3600 2048 100
-sleep 2
+load_continues
 kill_daemon $dead
 crash_fenced "$first"
 sleep 10

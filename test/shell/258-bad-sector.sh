@@ -4,6 +4,7 @@
 # An unreadable sector, on either leg, is served by the other leg and rewritten while all nodes
 # write. dm-dust fails reads of a block until that block is written, as a disk does.
 # subjects: module scrub
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 block=3000
 
@@ -15,7 +16,7 @@ balances() { on 2 grep -q balanced=1 /proc/cmirror; }
 mirror data 16M
 wait_sync vg/data
 on 1 "echo good | dd of=/dev/vg/data bs=4k seek=$block conv=sync oflag=direct status=none"
-writers_start /dev/vg/data 30 900 20
+writers_start /dev/vg/data 3600 900 20
 policy=('preferred normal' 'normal preferred')
 for leg in 0 1; do
 	name=vg-data_mimage_$leg
@@ -33,6 +34,6 @@ for leg in 0 1; do
 	leg_is $leg "$table"
 done
 on 2 cmirrorctl stats --openmetrics | has '^cmirror_mirror_leg_rewrites_total{.*mimage_1"} 1$'
-writers_wait 60
-writers_check 3 /dev/vg/data
+writers_finish
+writers_check 2 /dev/vg/data
 on 1 cmirrorctl check vg/data

@@ -15,8 +15,8 @@ mirror data 48M --mirrorlog disk -R 4k
 wait_sync vg/data
 wait_for 20 "node 1 as coordinator" coordinates 1
 on 3 lvchange -aln vg/data
-writers_start /dev/vg/data 30 2048 50 "1 2"
-sleep 3
+writers_start /dev/vg/data 3600 2048 50 "1 2"
+load_continues "1 2"
 table=$(part_table data_mlog)
 part_is 1 data_mlog "0 $(echo "$table" | awk '{ n += $2 } END { print n }') error"
 wait_for 20 "node 2 as coordinator" coordinates 2
@@ -27,7 +27,7 @@ check_active vg/data "1 2 3"
 part_is 1 data_mlog "$table"
 wait_for 30 "the end of it on node 1" is_well
 wait_for 20 "node 1 as coordinator" coordinates 1
-writers_wait 60 "1 2"
+writers_finish "1 2"
 for n in 1 2 3; do wait_sync vg/data 60 "$n"; done
 for n in 1 2 3; do writers_check "$n" /dev/vg/data; done
 check_legs vg/data

@@ -20,7 +20,7 @@ for n in 1 2 3; do under_valgrind $n; done
 mirror data 16M
 wait_sync vg/data 240
 writers_start /dev/vg/data 3600 1024 20
-sleep 10
+load_continues
 crash_fenced 3
 writers_finish "1 2"
 wait_sync vg/data 120

@@ -13,10 +13,10 @@ ask_to_stop() { on 2 'timeout 10 corosync-cfgtool -H' || :; }
 mirror data 16M
 wait_sync vg/data
 before=$(refusals)
-writers_start /dev/vg/data 8 1024 100
-sleep 1
+writers_start /dev/vg/data 3600 1024 100
+load_continues
 ask_to_stop
-writers_wait 30
+writers_finish
 [ "$(refusals)" -gt "$before" ] || die "cmirrord has not refused"
 on 2 pgrep -x corosync > /dev/null || die "corosync has stopped all the same"
 check_active vg/data "1 2 3"

@@ -120,6 +120,16 @@ s.sendall(sys.argv[1].encode() + b"\n")
 print(s.makefile().readline())' "$2"
 }
 
+# device_hold NODE DEVICE: it is open there, until device_release NODE.
+device_hold() {
+	bg "$1" "hold$1" "exec < $2; echo \$\$ > /run/hold.pid; exec sleep infinity"
+	wait_for 20 "the open of $2" on "$1" test -s /run/hold.pid
+}
+device_release() {
+	on "$1" 'kill "$(< /run/hold.pid)" && rm /run/hold.pid'
+	bg_wait "hold$1" 20 || [ $? = 143 ]
+}
+
 # healing_pause NODES: their clvmd activates no mirror by itself, until healing_resume NODES.
 healing_pause() { on_each "$1" 'printf zzzzzzzz > /run/cmirror/heal-pause'; }
 healing_resume() { on_each "$1" rm -f /run/cmirror/heal-pause; }
