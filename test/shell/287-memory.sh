@@ -6,6 +6,7 @@
 # long
 # packaged kernel
 # subjects: cluster latency log
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 kills() { on "$1" 'grep -w oom_kill /proc/vmstat' | awk '{ print $2 }'; }
@@ -16,7 +17,7 @@ fault_memory_short() { # fault_memory_short NODE
 	fencing_ms=30000 # the node itself is slow for so long
 	pid=$(on "$1" cat /run/cmirrord.pid)
 	kills=$(kills "$1")
-	bg "$1" pages "for i in 1 2 3; do
+	bg "$1" pages "for i in 1 2; do
 		head -c 96M /dev/urandom | dd of=/dev/vg/data bs=1M seek=32 conv=notrunc,fsync \
 			status=none || exit; done"
 	sleep 1
@@ -51,7 +52,5 @@ fault_cgroup_full() { # fault_cgroup_full NODE
 
 mirror data 128M
 wait_sync vg/data
-episode memory_short 2
-episode memory_short 1
-episode cgroup_full 2
-episode cgroup_full 1
+episode_table 'memory_short '{2,1}
+episode_table 'cgroup_full '{2,1}

@@ -31,6 +31,4 @@ lose() { # lose DISK LEGS LOG
 	on 1 "pvcreate -qq -ff -y $1 && vgextend -qq vg $1"
 }
 
-lose /dev/ubda 2 disk
-lose /dev/ubdc 2 disk
-lose /dev/ubdd 3 core
+rows_run 1 'lose /dev/ubd'{'a 2 disk','c 2 disk','d 3 core'}

@@ -9,17 +9,20 @@
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
 
+declare -A parts_of=([image]=data_mimage_1 [log]=data_mlog)
+
 spare_pvs() { printf '/dev/ubd%s\n' {a..f} | grep -vxF "$(leg_pvs vg/data)"; }
 
-repaired() { # repaired PART POLICY LEGS LOG [full]
+repaired() { # repaired image|log POLICY LEGS LOG [full]
+	local policy="activation { mirror_$1_fault_policy=\"$2\" }"
 	on 1 lvcreate -y -l6 -m2 --mirrorlog disk -n data vg
 	[ -z "${5-}" ] || on 1 lvcreate -qq -an -Zn -l100%FREE -n full vg $(spare_pvs)
 	wait_sync vg/data
 	writers_start /dev/vg/data 600 2048 100
 	sleep 1
-	disk_dies "$1"
+	disk_dies "${parts_of[$1]}"
 	sleep 2
-	on 1 lvconvert -y --repair --use-policies --config "activation { $2 }" vg/data 2>&1 |
+	on 1 lvconvert -y --repair --use-policies --config "$policy" vg/data 2>&1 |
 		tee "$RIG_DIR/said"
 	! has 'not backed up' "$RIG_DIR/said" || die "a warning without a reason"
 	on 1 vgreduce --removemissing vg
@@ -32,8 +35,6 @@ repaired() { # repaired PART POLICY LEGS LOG [full]
 	disks_renew
 }
 
-repaired data_mimage_1 'mirror_image_fault_policy="remove"' 2 mirrored
-repaired data_mimage_1 'mirror_image_fault_policy="allocate"' 3 mirrored
-repaired data_mlog 'mirror_log_fault_policy="remove"' 3 core
-repaired data_mlog 'mirror_log_fault_policy="allocate"' 3 mirrored
-repaired data_mimage_1 'mirror_image_fault_policy="allocate"' 2 mirrored full
+rows_run 2 'repaired image remove 2 mirrored' 'repaired image allocate 3 mirrored' \
+	'repaired log remove 3 core' 'repaired log allocate 3 mirrored' \
+	'repaired image allocate 2 mirrored full'

@@ -7,6 +7,7 @@
 # rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 . "$RIG_SRC/test/shell/lib/stores.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 pv=/dev/mapper
 advice='snapshot-mirrors no'
@@ -159,8 +160,9 @@ on 1 lvcreate -qq -y -L16M -n data vg $pv/a $pv/c
 for array in a c; do on 1 lvcreate -qq -y -m0 -an -Zn -L1M -n on_$array vg $pv/$array; done
 on 1 'pgrep -x lvmpolld > /dev/null || lvmpolld'
 wait_sync vg/data
-for part in full_domain full_first_leg unmirrored_store moving_store refused_extension plain_move \
-	    whole_array thin_pool absent_pv empty_pv setting_is_named; do
+parts=$(sample_rows 4 full_domain full_first_leg unmirrored_store moving_store refused_extension \
+	plain_move whole_array thin_pool absent_pv empty_pv setting_is_named)
+for part in $parts; do
 	echo "== $part"
 	$part
 	on 1 lvremove -qq -y @spare

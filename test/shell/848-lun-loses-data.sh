@@ -6,6 +6,7 @@
 # subjects: identity snapshots
 # rig: pair-arrays --size 48M
 . "$RIG_SRC/test/shell/lib/restore.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 pv=/dev/mapper
 spare=d
 
@@ -165,7 +166,7 @@ case_lost_in_move() {
 	aux_vgs_remove
 }
 
-for name in ${CM_CASES:-restore snapshot short replace lost_in_move}; do
+for name in ${CM_CASES:-$(sample_rows 2 restore snapshot short replace lost_in_move)}; do
 	echo "== $name"
 	"case_$name"
 done

@@ -10,12 +10,8 @@
 arrays_are_found
 on_all "multipathd show paths format '%m %p' | grep -cE '^a +(50|10) *$' | grep -qx 2" ||
 	die "ALUA does not rank the paths"
-echo "== a controller fails"
-failover_costs_no_leg
-outage a 'san_kill a' 'san_start a'
-# LIO reports these errors as those of a path, which multipathd keeps reinstating.
-outage b 'san_disks b read-only' 'san_disks b ok'
-echo "== a node boots without array b"
-boots_without_array
-stall_ends_at_deadline
+# LIO reports the errors of read-only disks as those of a path, which multipathd keeps reinstating.
+rows_run 2 failover_costs_no_leg "outage a 'san_kill a' 'san_start a'" \
+	"outage b 'san_disks b read-only' 'san_disks b ok'" boots_without_array \
+	stall_ends_at_deadline
 arrays_remove

@@ -37,12 +37,8 @@ controllers_are_connected() {
 
 arrays_are_found
 defaults_are_reported
-echo "== a controller fails"
-failover_costs_no_leg
-outage a 'san_kill a' 'san_start a'
-outage b 'san_disks b read-only' 'san_disks b ok'
-outage a controllers_are_deleted controllers_are_connected
-echo "== a node boots without array b"
-boots_without_array
-stall_ends_at_deadline
+rows_run 2 failover_costs_no_leg "outage a 'san_kill a' 'san_start a'" \
+	"outage b 'san_disks b read-only' 'san_disks b ok'" \
+	'outage a controllers_are_deleted controllers_are_connected' boots_without_array \
+	stall_ends_at_deadline
 arrays_remove

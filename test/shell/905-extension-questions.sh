@@ -6,6 +6,7 @@
 # subjects: commands snapshots
 # rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/extension.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 said=$RIG_DIR/log/bg-question
 
@@ -141,7 +142,8 @@ on 1 'vgchange -qq -s 1M vg && lvcreate -qq -y -m1 -L8M -n data vg'
 on 2 lvcreate -qq -y -m0 -aey -L2M -n line vg
 word_fill data none 8	# an earlier script may have left "old" in these extents
 word_fill data old 2
-parts='server pipe terminal stopped plain forwarded test other_lock activation tag no_room patient'
+parts=$(sample_rows 4 server pipe terminal stopped plain forwarded test other_lock activation tag \
+	no_room patient)
 for part in ${CM_PARTS:-$parts}; do
 	echo "== $part, after $SECONDS s"
 	"part_$part"

@@ -6,6 +6,7 @@
 # subjects: changes pvmove snapshots
 # rig: pair-arrays --script-time 2400
 . "$RIG_SRC/test/shell/lib/modes.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 snapshot_begin() {
 	guest_start data
@@ -110,7 +111,6 @@ seventeen() {
 }
 
 arrays_vg a b c d
-for part in ${CM_PARTS:-mirror_origin late_store without_csnapd linear_origin seventeen}; do
-	$part
-done
+parts=$(sample_rows 2 mirror_origin late_store without_csnapd linear_origin seventeen)
+for part in ${CM_PARTS:-$parts}; do $part; done
 arrays_remove

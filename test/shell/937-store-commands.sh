@@ -5,6 +5,7 @@
 # subjects: commands policy pvmove scrub snapshots
 # rig: pair-arrays --script-time 1800
 . "$RIG_SRC/test/shell/lib/stores.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 pv=/dev/mapper
 
@@ -117,8 +118,5 @@ policy_test() {
 }
 
 arrays_vg a b c
-commands_test y
-commands_test ey
-commands_test n
-policy_test
+rows_run 2 'commands_test '{y,ey,n} policy_test
 arrays_remove

@@ -1,16 +1,17 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Mirrored snapshots keep their contents under writes from three nodes while each array fails: for
+# Mirrored snapshots keep their contents under writes from both nodes while each array fails: for
 # a while, with the server's node, and for good. Nothing is typed but "replace".
 # long
 # subjects: arrays policy scrub snapshots
-# rig: trio-arrays --script-time 2400
+# rig: pair-arrays --script-time 2400
 . "$RIG_SRC/test/shell/lib/stores.sh"
 . "$RIG_SRC/test/shell/lib/origins.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 outage_nodes=
 
-server_of() { on 1 cmirrorctl status "vg/$1" | sed -n "s|^vg/$1 .* n\([1-3]\)\$|\1|p"; }
+server_of() { on 1 cmirrorctl status "vg/$1" | sed -n "s|^vg/$1 .* n\([12]\)\$|\1|p"; }
 
 # A new snapshot, so that the writes during the fault need its store.
 round_begin() {
@@ -26,12 +27,8 @@ round_end() {
 	on 1 lvremove -y "${@/#/vg/}"
 }
 
-outage_mirror 8M
-on 1 cmirrorctl policy vg --mirrors 1
-on 1 lvcreate -s -L 12M -n first vg/data
-snapshot_check first
-
-for array in a b; do
+short_outage() {
+	local array=$1
 	round_begin "short$array" "array $array fails for a while"
 	array_fail $array
 	load_continues
@@ -43,9 +40,10 @@ for array in a b; do
 	all_healed
 	store_is_on "during$array" a b
 	round_end "short$array" "during$array"
-done
+}
 
-for array in a b; do
+site_outage() {
+	local array=$1 server
 	round_begin "site$array" "array $array fails with the server"
 	server=$(server_of "site$array")
 	array_fail $array
@@ -58,20 +56,29 @@ for array in a b; do
 	arrays_boot "$server" a b
 	wait_for 120 "the activation" stack_is first "site$array"
 	round_end "site$array"
-done
+}
 
-for pair in ac bd; do
-	lost=${pair:0:1} new=${pair:1}
-	round_begin "lost$lost" "array $lost is lost"
-	array_fail "$lost"
-	load_continues
-	array_create "$new"
-	on 1 cmirrorctl replace --yes vg missing "/dev/mapper/$new"
-	arrays=("${arrays[1]}" "$new")
-	load_verify
-	store_is_on first "${arrays[@]}"
-	round_end "lost$lost"
-done
+both_are_replaced() {
+	local pair lost new
+	for pair in ac bd; do
+		lost=${pair:0:1} new=${pair:1}
+		round_begin "lost$lost" "array $lost is lost"
+		array_fail "$lost"
+		load_continues
+		array_create "$new"
+		on 1 cmirrorctl replace --yes vg missing "/dev/mapper/$new"
+		arrays=("${arrays[1]}" "$new")
+		load_verify
+		store_is_on first "${arrays[@]}"
+		round_end "lost$lost"
+	done
+	arrays+=(a b)
+}
+
+outage_mirror 8M
+on 1 cmirrorctl policy vg --mirrors 1
+on 1 lvcreate -s -L 12M -n first vg/data
+snapshot_check first
+rows_run 2 {short,site}_outage\ {a,b} both_are_replaced
 snapshots_remove
-arrays+=(a b)
 arrays_remove

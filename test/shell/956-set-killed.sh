@@ -27,9 +27,10 @@ on 1 "${command[@]}"
 with=$(vg_state)
 set_remove set
 
-for cell in ${CM_CELLS:-command:prepared:0 holder2:prepared:0 commit1:committed:0 \
+cells=$(sample_rows 2 command:prepared:0 holder2:prepared:0 commit1:committed:0 \
 	commit1:suspended:0 holder2:suspended:0 clvmd1:suspended:0 clvmd2:suspended:0 \
-	clvmd1:resumed:0}; do
+	clvmd1:resumed:0)
+for cell in ${CM_CELLS:-$cells}; do
 	IFS=: read -r victim phase ms <<< "$cell"
 	if [ "$victim" = command ]; then
 		bg 1 victim atphase vg-data "$phase" "$ms" sh -c 'kill -KILL $(cat /tmp/pid)'

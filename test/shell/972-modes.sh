@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Crosses mode, activity and the loss of either array. In each cell the origin has no I/O error,
 # health reports the loss, and all heals with nothing typed. The modes run side by side.
-# CM_ACTIVITIES selects rows. With CM_KILLS, the seed chooses one array for each row.
+# CM_ACTIVITIES selects rows. With CM_KILLS, the seed chooses some rows, and an array for each.
 # long
 # subjects: activation changes pvmove snapshots
 # rig: pair-arrays --script-time 2400
@@ -10,7 +10,7 @@
 . "$RIG_SRC/test/shell/lib/sample.sh"
 
 modes=(shared exclusive created)
-activities=${CM_ACTIVITIES:-none snapshot merge move resize}
+activities=${CM_ACTIVITIES:-$(sample_rows 2 none snapshot merge move resize)}
 # The stores are on c, a second LUN of the first array. Legs move to d.
 declare -A luns=([a]='a c' [b]=b) sum
 legs=(/dev/mapper/a /dev/mapper/b)

@@ -5,6 +5,7 @@
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/cluster-view.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 leg_failures() { cat "$RIG_DIR"/log/syslog-[12] | grep -c 'leg . has failed' || :; }
 

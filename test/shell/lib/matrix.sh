@@ -4,10 +4,11 @@
 # mirror. It has its effect with the data intact, or is refused with nothing changed.
 # What it allocates keeps the legs apart, and stays off an offline array.
 . "$RIG_SRC/test/shell/lib/arrays.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 places='shared exclusive elsewhere inactive'
 # Node 3 stays down, so that comes last.
-states='healthy stale away offline moving full snapshot merging down'
+states=(healthy stale away offline moving full snapshot merging down)
 arrays=(a b c d e)
 fates=() commands=() effects=() undos=() befores=() routines=()
 declare -A of_plain=()
@@ -195,12 +196,12 @@ plain_cells_run() {
 }
 
 # matrix_run COUNT: that many rows at random for each place and state, or "all".
-# CM_PLACES, CM_STATES and the regular expression CM_ROWS select cells.
+# CM_PLACES, CM_STATES and the regular expression CM_ROWS select cells. CM_KILLS samples states.
 matrix_run() {
 	local nr rows array
 	for array in "${arrays[@]}"; do array_create "$array"; done
 	on 1 'pgrep -x lvmpolld > /dev/null || lvmpolld'
-	for state in ${CM_STATES:-$states}; do
+	for state in ${CM_STATES:-$(sample_rows 3 "${states[@]}")}; do
 		[ "$state" != down ] || crash_fenced 3
 		for place in ${CM_PLACES:-$places}; do
 			[ "$place $state" != 'shared merging' ] || continue	# impossible

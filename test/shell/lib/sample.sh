@@ -15,3 +15,21 @@ sample_kills() {
 	[ -n "${CM_KILLS-}" ] || { cat; return; }
 	sample "$CM_KILLS" "${CM_SEED:-0} ${RIG_SCRIPT##*/}$*"
 }
+
+# sample_rows FACTOR ROW...: prints the rows in their order, or FACTOR times CM_KILLS of them.
+sample_rows() {
+	local chosen
+	chosen=$(printf '%s\n' "${@:2}" | CM_KILLS=${CM_KILLS:+$(($1 * CM_KILLS))} sample_kills) &&
+		printf '%s\n' "${@:2}" | grep -xF -e "$chosen"
+}
+
+# rows_run FACTOR ROW...: runs such a sample. Each row is shell text, and needs no other row.
+rows_run() {
+	local rows row
+	rows=$(sample_rows "$@")
+	mapfile -t rows <<< "$rows"
+	for row in "${rows[@]}"; do
+		echo "== $row"
+		eval "$row"
+	done
+}

@@ -4,10 +4,11 @@
 #
 # The scenario finding_ID causes a fault, calls `raised`, acts on the advice with `follow` or
 # `advises`, and calls `ended`. It finds and leaves the cluster of cluster.sh, and asks node 1.
-# CM_FINDINGS="ID..." selects scenarios.
+# CM_FINDINGS="ID..." selects scenarios, and CM_KILLS a sample.
 . "$RIG_SRC/test/shell/lib/findings/cluster.sh"
 . "$RIG_SRC/test/shell/lib/findings/outputs.sh"
 . "$RIG_SRC/test/shell/lib/findings/table.sh"
+. "$RIG_SRC/test/shell/lib/sample.sh"
 
 # raised REGEX [NODE]: every output has the finding, with such a text and the table's severity.
 # NODE also shows it in its own health. A disagreement fails the scenario only at its end.
@@ -85,7 +86,8 @@ scenario_run() {
 # findings_run ID...: after a failure, the others still run.
 findings_run() {
 	local id status=0 selected=()
-	for id; do [[ " ${CM_FINDINGS:-$id} " != *" $id "* ]] || selected+=("$id"); done
+	local wanted=${CM_FINDINGS:-$(sample_rows 3 "$@" | xargs)}
+	for id; do [[ " $wanted " != *" $id "* ]] || selected+=("$id"); done
 	[ ${#selected[@]} != 0 ] || die "CM_FINDINGS names none of: $*"
 	cluster_prepare
 	touch "$RIG_DIR/restored"
