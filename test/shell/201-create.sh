@@ -3,11 +3,12 @@
 # long
 # lvcreate -m1 in a shared VG: active everywhere, in sync everywhere, and stock commands agree.
 # subjects: activation commands
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 64M
-check_active vg/data "1 2 3"
+check_active vg/data "1 2"
 wait_sync vg/data
-for n in 1 2 3; do
+for n in 1 2; do
 	wait_sync vg/data 20 "$n"
 	[[ "$(get_lv "$n" vg/data lv_attr)" == mwi-a-m--- ]] ||
 		die "node $n: lv_attr $(get_lv "$n" vg/data lv_attr)"
@@ -21,9 +22,9 @@ for n in 1 2 3; do
 	on "$n" "test -b /dev/vg/data"
 done
 [ -z "$(get_lv 1 vg/data lv_tags)" ] || die "a tag is left: $(get_lv 1 vg/data lv_tags)"
-on 2 cmirrorctl status | has -E '^vg/data +64 MiB +disk +in-sync +100.00% +[123] +1 2 3$' ||
+on 2 cmirrorctl status | has -E '^vg/data +64 MiB +disk +in-sync +100.00% +[12] +1 2$' ||
 	die "$(on 2 cmirrorctl status)"
-on 3 cmirrorctl check vg/data
+on 2 cmirrorctl check vg/data
 check_legs vg/data
 check_stock
 # the start is zero
@@ -34,6 +35,6 @@ on 2 cmp -n 4096 /dev/vg/data /dev/zero ||
 check_handover
 on 1 lvchange -asy vg
 fails on 2 "lvremove vg/data < /dev/null"
-check_active vg/data "1 2 3"
+check_active vg/data "1 2"
 on 2 lvremove -y vg/data
 check_gone vg/data

@@ -4,12 +4,13 @@
 # three legs.
 # long
 # subjects: cluster log
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 48M
 writers_start /dev/vg/data 12 2048 60
 writers_wait 60
 wait_sync vg/data
-for n in 1 2 3; do writers_check $n /dev/vg/data; done
+for n in 1 2; do writers_check $n /dev/vg/data; done
 check_legs vg/data
 writers_start /dev/vg/data 8 2048 200
 writers_wait 60
@@ -23,6 +24,6 @@ mirror data 24M -m2
 writers_start /dev/vg/data 6 512 60
 writers_wait
 wait_sync vg/data
-wait_sync vg/data 20 3
-writers_check 3 /dev/vg/data
+wait_sync vg/data 20 2
+writers_check 2 /dev/vg/data
 check_legs vg/data

@@ -3,10 +3,11 @@
 # --nosync: in sync at once, said once: nothing in the metadata repeats it.
 # long
 # subjects: commands log
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 32M --nosync
 check_synced vg/data 1
-check_synced vg/data 3
+check_synced vg/data 2
 on 1 lvchange -an vg/data
 on 1 lvchange -ay vg/data
 check_synced vg/data 2

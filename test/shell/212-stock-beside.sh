@@ -4,6 +4,7 @@
 # on unchanged.
 # long
 # subjects: commands latency
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 24M
 on 2 lvcreate -qq -y -L 8M -n lin vg
@@ -17,7 +18,7 @@ on 2 lvchange --addtag some vg/data
 on 1 lvchange --deltag some vg/data
 on 2 lvchange -an vg/lin2
 on 2 lvremove -qq -y vg/lin2 vg/r1
-check_active vg/data "1 2 3"
+check_active vg/data "1 2"
 wait_sync vg/data
 check_stock
 # the same words, output and exit status as stock

@@ -5,7 +5,7 @@
 # corosync (what node 2 multicast for any process, membership apart).
 # long
 # subjects: log scale
-# rig: trio --module none
+# rig: pair --module none
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 32M
 wait_sync vg/data

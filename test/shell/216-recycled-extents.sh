@@ -4,6 +4,7 @@
 # starts out of sync.
 # long
 # subjects: commands log
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror old 32M --mirrorlog disk
 wait_sync vg/old

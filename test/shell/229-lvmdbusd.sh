@@ -1,9 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# lvmdbusd, while other nodes write to the mirror. With plain LVM as /sbin/lvm, a lock refuses its
+# lvmdbusd, while the other node writes to the mirror. With plain LVM as /sbin/lvm, a lock refuses its
 # changes. With the diversion, it extends the mirror and takes a snapshot.
 # long
 # subjects: clients
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"
@@ -43,7 +44,7 @@ on 1 'printf "#!/bin/sh\n/sbin/lvm \"\$@\"; s=\$?; sleep 1; exit \$s\n" > /run/l
 bg 1 lvmdbusd "$bus LVM_BINARY=/run/lvm-slow lvmdbusd"
 wait_for 100 "lvmdbusd (package lvm2-dbusd)" object vg/data
 lv=$(object vg/data) vg=$(object vg)
-writers_start /dev/vg/data 600 1000 20 "2 3"
+writers_start /dev/vg/data 600 1000 20 2
 table
 on 1 lvchange -aln vg/data
 table

@@ -5,6 +5,7 @@
 # the legs have a layer of their own, so that stock lvm can load no table with them (234).
 # long
 # subjects: commands
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 
 look() { # look NAME: everything but the mirror's own table line

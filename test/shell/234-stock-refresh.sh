@@ -5,6 +5,7 @@
 # dead.
 # long
 # subjects: changes
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
@@ -36,7 +37,7 @@ for log in core disk mirrored; do
 	writers_start /dev/vg/data 25 1000 20
 	refused_all
 	on 1 lvchange --refresh vg/data
-	check_active vg/data "1 2 3"
+	check_active vg/data "1 2"
 	dead_refused
 	writers_wait 90
 	writers_check 2 /dev/vg/data

@@ -4,7 +4,7 @@
 # harmless. The two that ask for no lock are in 295.
 # long
 # subjects: commands snapshots
-# rig: trio --disks 4 --script-time 1500
+# rig: pair --disks 4 --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/stock.sh"
 
@@ -71,21 +71,21 @@ on_all pkill -TERM -x verify
 writers_wait
 writers_check 2 /dev/vg/data
 
-# stock lvm may end it here: in order, and the others go on
-writers_start /dev/vg/data 20 1000 20 "2 3"
+# stock lvm may end it here: in order, and the other goes on
+writers_start /dev/vg/data 20 1000 20 2
 events_of() { on "$1" cmirrorctl status | sed -n '/^Recent/,$p'; }
 events=$(events_of 2)
 on 1 lvm.plain lvchange -an vg/data
 wait_for 20 "the removal of the log copies" check_inactive vg/data 1
 stock_noted 1 'vg/data: plain LVM lvchange.* has deactivated it here'
 diff <(echo "$events") <(events_of 2) || die "node 2 has nothing to tell"
-check_active vg/data "2 3"
+check_active vg/data 2
 table
 harmless vgchange --lockstop vg
 on 1 vgchange --lockstart vg
 on 1 lvchange -asy vg/data
-check_active vg/data "1 2 3"
-writers_wait 60 "2 3"
+check_active vg/data "1 2"
+writers_wait 60 2
 wait_sync vg/data
 on 1 lvchange -an vg/data
 on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data

@@ -5,7 +5,7 @@
 # read-ahead, a late refusal.
 # long
 # subjects: changes latency
-# rig: trio --disks 4 --script-time 1200
+# rig: pair --disks 4 --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 
@@ -37,7 +37,7 @@ split_off() {
 mirror data 40M
 wait_sync vg/data
 seed=$SRANDOM
-bg 3 before verify write --dev /dev/vg/data --seed $seed --area 8000:9000 --seconds 2 --rate 200
+bg 2 before verify write --dev /dev/vg/data --seed $seed --area 8000:9000 --seconds 2 --rate 200
 bg_wait before 60
 writers_start /dev/vg/data 1200 2048 100
 sleep 1

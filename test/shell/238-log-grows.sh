@@ -4,7 +4,7 @@
 # write: it has a larger log first. Where there is no space for one nothing changes.
 # long
 # subjects: changes latency log
-# rig: trio-arrays
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 

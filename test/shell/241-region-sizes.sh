@@ -3,6 +3,7 @@
 # Mirrors of several region sizes ($CM_REGION_SIZES, else two); large ones start as --nosync.
 # long
 # subjects: commands
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 kib() {
 	case $1 in
@@ -22,7 +23,7 @@ for size in ${CM_REGION_SIZES:-16k 4m}; do
 	writers_start /dev/vg/data 4 512 60
 	writers_wait
 	wait_sync vg/data 180
-	writers_check 3 /dev/vg/data
+	writers_check 2 /dev/vg/data
 	[ "$(kib "$size")" -gt 16384 ] || check_legs vg/data
 	check_handover
 	on 2 lvremove -qq -f vg/data

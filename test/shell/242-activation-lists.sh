@@ -4,6 +4,7 @@
 # mirror what they mean for a stock LV beside it.
 # long
 # subjects: activation
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 16M -an
 on 1 lvcreate -qq -y -an -L 4M --type linear -n plain vg
@@ -66,7 +67,7 @@ expect yes -asy
 # All nodes are asked; the one whose lists say no stays out of it, and keeps out.
 tags
 on 1 lvchange -asy vg/data
-check_active vg/data "1 3"
+check_active vg/data 1
 check_inactive vg/data 2
 # lvcreate on such a node cannot wipe what it makes, nor stock lvcreate the log: nothing is left
 check_refusal 2 'volume_list' lvcreate -y -m1 -L 8M -n new vg

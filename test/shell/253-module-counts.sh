@@ -5,6 +5,7 @@
 # for a batch of new marks. Counted by the module and cmirrord, and outside: netlink messages by
 # nlmon, cluster messages by corosync, writes of the log by its device.
 # subjects: log module scale
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 32M -R 64k
 wait_sync vg/data

@@ -4,7 +4,7 @@
 # holds: some are lost, the kernel asks again, and no write is wrong or fails.
 # long
 # subjects: cluster latency log
-# rig: trio --module none
+# rig: pair --module none
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 

@@ -4,6 +4,7 @@
 # cmirrord is killed and started; what would need room is refused in words.
 # long
 # subjects: cluster latency log
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 

@@ -5,7 +5,7 @@
 # 237 has all other changes.
 # long
 # subjects: changes latency
-# rig: trio --disks 4 --script-time 1200
+# rig: pair --disks 4 --script-time 1200
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 

@@ -4,7 +4,7 @@
 # split off at once, lvresize, tags, readahead; and what is refused while it is in use.
 # long
 # subjects: changes commands latency
-# rig: trio --disks 4
+# rig: pair --disks 4
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 . "$RIG_SRC/test/shell/lib/shape.sh"
@@ -21,7 +21,7 @@ step lvresize -l8 vg/data
 step lvconvert vg/data
 step lvresize -y -l6 vg/data
 step lvchange --addtag some -r 512 vg/data
-[ "$(get_lv 3 vg/data lv_tags)" = some ]
+[ "$(get_lv 2 vg/data lv_tags)" = some ]
 step lvchange --refresh vg/data
 step lvchange -y --resync vg/data
 wait_sync vg/data

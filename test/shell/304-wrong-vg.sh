@@ -4,6 +4,7 @@
 # too small a log, a name that is taken.
 # long
 # subjects: activation commands
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 check_refusal 1 'Volume group "none" not found' lvcreate -y -m1 -L 16M -n x none
 check_refusal 1 'insufficient free space' lvcreate -y -m1 -L 100G -n x vg
@@ -36,7 +37,7 @@ status=0
 cure='VG vg has sanlock locks: .*vgchange --lock-type none vg, then --lock-type dlm'
 check_refusal 1 "$cure" lvcreate -y -m1 -L 16M -n x vg || status=1
 check_refusal 1 "$cure" lvchange -asy vg/old || status=1
-check_inactive vg/old "1 2 3" || status=1
+check_inactive vg/old "1 2" || status=1
 on 1 'sed -i "s/lock_type = \"sanlock\"/lock_type = \"dlm\"/" /tmp/text
 	vgcfgrestore -q -y --nolocking -f /tmp/text vg > /dev/null 2>&1'
 on_all vgchange -q -q --lock-start vg

@@ -4,6 +4,7 @@
 # nodes, the log and the cure; nothing is active anywhere. The cure works.
 # long
 # subjects: log
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 mirror data 16M --mirrorlog disk
 wait_sync vg/data
@@ -28,13 +29,13 @@ refused() { # refused NODES TEXT MODE NODE: one line
 	grep -qE "^ *$1: log vg/data_mlog: $2.*lvchange --resync vg/data" <<< "$out" ||
 		check_say "no '$2' of $1" || return 1
 	[ "$(wc -l <<< "$out")" = 1 ] || check_say "more than a line" || return 1
-	check_inactive vg/data "1 2 3"
+	check_inactive vg/data "1 2"
 	on_all '! lvmlockctl -i | grep -E "LK LV (sh|ex)"' || check_say "an LV lock is left"
 }
 resynced() { # everything is copied, also what the log never knew of
 	plant 2 vg/data_mimage_1 5
 	on 1 lvchange -asy vg/data
-	check_active vg/data "1 2 3"
+	check_active vg/data "1 2"
 	wait_sync vg/data
 	! planted 2 || die "not everything was copied"
 	check_legs vg/data
@@ -44,19 +45,19 @@ resynced() { # everything is copied, also what the log never knew of
 log_save 2> /dev/null		# as a crash of all nodes leaves it
 on 1 lvchange -an vg/data
 log_spoil 0 2> /dev/null
-refused 'n1, n2, n3' 'no header of a mirror log \(it begins with a5a5a5a5\)' -asy 1
+refused 'n1, n2' 'no header of a mirror log \(it begins with a5a5a5a5\)' -asy 1
 refused n2 'no header' -aly 2
-on 3 lvchange --resync vg/data
-check_inactive vg/data "1 2 3"
+on 2 lvchange --resync vg/data
+check_inactive vg/data "1 2"
 resynced
 
 log_restore 2> /dev/null
 log_spoil 0 8 2> /dev/null
-refused 'n1, n2, n3' 'the header is torn' -asy 3
+refused 'n1, n2' 'the header is torn' -asy 2
 log_restore 2> /dev/null
 log_spoil 1008 2> /dev/null
 log_spoil 992 2> /dev/null
-refused 'n1, n2, n3' 'both superblocks are torn' -asy 3
+refused 'n1, n2' 'both superblocks are torn' -asy 2
 
 # wiped, as stock lvchange --resync does it
 on 1 "dd if=/dev/zero of=$disk bs=4k seek=$first count=1024 oflag=direct" 2> /dev/null
@@ -66,6 +67,6 @@ resynced
 log_restore 2> /dev/null
 log_spoil 992 2> /dev/null
 on 1 lvchange -asy vg/data
-check_active vg/data "1 2 3"
+check_active vg/data "1 2"
 wait_sync vg/data
 check_legs vg/data

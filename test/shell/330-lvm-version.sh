@@ -4,6 +4,7 @@
 # What differs between LVM versions, against the installed one: the file system check of lvreduce,
 # and the format of lvmlockd's log.
 # subjects: commands
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"
 
@@ -23,11 +24,11 @@ if on 1 lvm.plain lvreduce --longhelp | has ' --fs '; then
 	check_refusal 1 'File system reduce is required' lvreduce -f -y -L16M vg/data
 	on 1 rm /tmp/cached
 	bg_wait reader
-	check_refusal 3 'with --fs ignore' lvresize -y --fs checksize -L16M vg/data
+	check_refusal 2 'with --fs ignore' lvresize -y --fs checksize -L16M vg/data
 	check_extents 6
 	on 1 lvreduce -y -L20M vg/data
 	check_extents 5
-	on 3 e2fsck -fn /dev/vg/data
+	on 2 e2fsck -fn /dev/vg/data
 else
 	check_refusal 1 'cannot check file systems' lvreduce -y --fs checksize -L16M vg/data
 	check_extents 6

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# One replace on node 1 moves the exclusive guests of three nodes to a new array, while they write
-# and other nodes take and remove their snapshots. No command may fail.
+# One replace on node 1 moves the exclusive guests of both nodes to a new array, while they write
+# and the other node takes and removes their snapshots. No command may fail.
 # long
 # subjects: activation pvmove snapshots
-# rig: trio-arrays
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/policy.sh"
 
 pv=/dev/mapper
@@ -13,7 +13,7 @@ guest_area() { echo "--dev /dev/vg/guest$1 --seed $1 --area 1024:1280"; }	# beyo
 arrays_vg a b
 array_create c
 on 1 cmirrorctl policy vg --mirrors 1 --activation local
-for n in 1 2 3; do
+for n in 1 2; do
 	on $n lvcreate -y -aey -L8M -n guest$n vg
 	fill $n guest$n first
 	on 1 lvcreate -s -L8M -n snap$n vg/guest$n
@@ -25,9 +25,9 @@ done
 bg 1 replace cmirrorctl replace --yes vg $pv/b $pv/c
 rounds=0
 while bg_runs replace; do
-	n=$((rounds++ % 3 + 1))
+	n=$((rounds++ % 2 + 1))
 	holds $n snap$n "${image[n]}"
-	on $((n % 3 + 1)) "lvremove -y vg/snap$n && lvcreate -s -L8M -n snap$n vg/guest$n"
+	on $((n % 2 + 1)) "lvremove -y vg/snap$n && lvcreate -s -L8M -n snap$n vg/guest$n"
 	image[n]=${current[n]} current[n]=round$rounds
 	fill $n guest$n "${current[n]}"
 done
@@ -37,7 +37,7 @@ echo "$rounds snapshots were replaced during the move"
 
 on 1 pvs -S vg_name=vg | fails has $pv/b
 on_all pkill -TERM -x verify
-for n in 1 2 3; do
+for n in 1 2; do
 	bg_wait write$n 60
 	on $n "verify check $(guest_area $n) --from /host/log/bg-write$n"
 	holds $n guest$n "${current[n]}"

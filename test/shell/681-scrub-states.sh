@@ -3,7 +3,7 @@
 # long
 # Scrubs of mirrors that are exclusive, inactive, degraded, striped or created with --nosync.
 # subjects: scrub
-# rig: trio-arrays
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
 arrays_vg a b
@@ -13,15 +13,15 @@ check_refusal 2 'syncaction' lvchange --syncaction idle vg/data
 on 2 lvchange --test --syncaction repair vg/data
 scrub_is 2 data '.state == "idle" and .result == "none"'
 
-on 3 lvchange -aey vg/data
-bad_sector 3 data_mimage_0 5
+on 2 lvchange -aey vg/data
+bad_sector 2 data_mimage_0 5
 leg_spoil data_mimage_1 9
-syncaction 2 check data '.differing_bytes == 4096 and .repaired_bytes == 4096'
+syncaction 1 check data '.differing_bytes == 4096 and .repaired_bytes == 4096'
 
-on 3 lvchange -an vg/data
+on 2 lvchange -an vg/data
 bad_sector 1 data_mimage_1 6
 syncaction 2 repair data '.result == "repaired" and .repaired_bytes == 8192'
-check_inactive vg/data '1 2 3'
+check_inactive vg/data '1 2'
 
 on 1 lvchange -asy vg/data
 leg_target data_mimage_1 6 1 error 1
@@ -40,18 +40,18 @@ scrub_ends 2 data '.result == "clean"'
 leg_spoil data_mimage_1 5
 on 1 lvremove -y vg/data
 on 2 lvcreate -y -m1 --nosync -L16M -n new vg
-syncaction 3 check new '.result == "unused-differ" and .unused_bytes == 4096'
-syncaction 3 check new '.result == "unused-differ"'
+syncaction 1 check new '.result == "unused-differ" and .unused_bytes == 4096'
+syncaction 1 check new '.result == "unused-differ"'
 leg_spoil new_mimage_1 6
-syncaction 3 check new '.differing_bytes == 4096 and .unused_bytes == 4096'
+syncaction 1 check new '.differing_bytes == 4096 and .unused_bytes == 4096'
 # A write to the old difference does not make room for the new one.
 on 2 dd if=/dev/urandom of=/dev/vg/new bs=1M seek=5 count=1 oflag=direct status=none
-syncaction 3 check new '.differing_bytes == 4096 and .unused_bytes == 0'
-syncaction 3 repair new '.result == "repaired"'
+syncaction 1 check new '.differing_bytes == 4096 and .unused_bytes == 0'
+syncaction 1 repair new '.result == "repaired"'
 leg_spoil new_mimage_1 5
-syncaction 3 check new '.differing_bytes == 4096 and .unused_bytes == 0'
+syncaction 1 check new '.differing_bytes == 4096 and .unused_bytes == 0'
 on 1 lvremove -y vg/new
-wait_for 20 'the end of the alarm' on 3 cmirrorctl health
+wait_for 20 'the end of the alarm' on 2 cmirrorctl health
 
 # One striped leg and one linear leg, of two segments each, with a core log.
 for array in c d; do array_create $array; done

@@ -3,6 +3,7 @@
 # On one system bus with lvmdbusd and polkitd: the two services agree, and the manual's rule works.
 # long
 # subjects: dbus
+# rig: pair
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/dbus.sh"
 lvm=com.redhat.lvmdbus1

@@ -4,7 +4,7 @@
 # two, beside an array that is still flagged from an earlier outage, and after a forced start.
 # long
 # subjects: arrays policy snapshots
-# rig: pair-arrays --disks 5 --size 100M
+# rig: pair-small
 . "$RIG_SRC/test/shell/lib/stores.sh"
 pv=/dev/mapper
 

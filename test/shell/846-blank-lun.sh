@@ -3,7 +3,7 @@
 # A LUN that returns empty replaces its former PV, and replace adds the legs that a repair removed.
 # long
 # subjects: arrays identity snapshots
-# rig: pair-arrays --disks 3 --size 100M
+# rig: pair-small
 . "$RIG_SRC/test/shell/lib/stores.sh"
 pv=/dev/mapper
 

@@ -3,7 +3,7 @@
 # A clone of a LUN without a WWID is reported, and never takes the place of an active leg.
 # long
 # subjects: identity
-# rig: pair-arrays --disks 3 --size 100M
+# rig: pair-small
 . "$RIG_SRC/test/shell/lib/clones.sh"
 
 outage_mirror 8M

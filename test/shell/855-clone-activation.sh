@@ -3,7 +3,7 @@
 # A node that has just booted does not activate on a clone. A VG, or one PV, can still move.
 # long
 # subjects: activation identity
-# rig: pair-arrays --size 100M
+# rig: pair-small
 . "$RIG_SRC/test/shell/lib/clones.sh"
 
 outage_mirror 8M

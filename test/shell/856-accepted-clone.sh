@@ -4,7 +4,7 @@
 # the other, but it must not become the source of the recovery.
 # long
 # subjects: identity
-# rig: pair-arrays --disks 5 --size 100M
+# rig: pair-small
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 outage_mirror 8M

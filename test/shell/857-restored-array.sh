@@ -4,7 +4,7 @@
 # is inactive, and as the only array. No read returns old data.
 # long
 # subjects: identity
-# rig: pair-arrays --disks 3 --size 100M
+# rig: pair-small
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 outage_mirror 32M

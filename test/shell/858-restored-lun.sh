@@ -5,7 +5,7 @@
 # is restored, with old metadata but without the log copy at its end.
 # long
 # subjects: identity
-# rig: pair-arrays --size 100M
+# rig: pair-small
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 spare=d

@@ -4,7 +4,7 @@
 # snapshot changes, and the mirrors heal.
 # long
 # subjects: identity snapshots
-# rig: pair-arrays --disks 5 --size 100M
+# rig: pair-small
 . "$RIG_SRC/test/shell/lib/restore.sh"
 
 seqno() { get_lv 1 vg/data vg_seqno; }

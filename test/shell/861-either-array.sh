@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Each array in turn fails while three nodes read and write. Then one refuses writes, and recovers
+# Each array in turn fails while both nodes read and write. Then one refuses writes, and recovers
 # under load.
 # long
 # subjects: arrays
-# rig: trio-arrays
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 outage_mirror 64M

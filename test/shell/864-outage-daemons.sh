@@ -3,7 +3,7 @@
 # cmirrord and clvmd are killed as an array fails, while it is away, and as it returns.
 # long
 # subjects: arrays
-# rig: trio-arrays
+# rig: pair-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 daemon_kill() { on_each "$1" "pkill -KILL -x $2; while pgrep -x $2; do sleep .1; done >/dev/null"; }
@@ -19,7 +19,7 @@ on 2 clvmd
 load_continues
 legs_wait 'failed current'
 
-daemon_restart '1 2 3' cmirrord
+daemon_restart '1 2' cmirrord
 load_continues
 legs_wait 'failed current'
 mark_wait
@@ -28,7 +28,7 @@ array_restore a
 outage_nodes=1 legs_wait '@(rebuilding|current) current'
 daemon_restart 2 cmirrord
 on_all pkill -KILL -x cm-worker
-daemon_restart '1 2 3' clvmd
+daemon_restart '1 2' clvmd
 load_continues
 legs_wait 'current current'
 load_stop

@@ -3,7 +3,7 @@
 # A store for which one node lacks the memory is refused before anything has changed.
 # long
 # subjects: scale snapshots
-# rig: pair-arrays --disks 3 --size 64M
+# rig: pair-arrays --size 64M
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
 # Only the first extents of these LUNs keep their data.

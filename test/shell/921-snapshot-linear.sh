@@ -4,6 +4,7 @@
 # dm-snapshot beside them, and nodes that cannot take part are named.
 # long
 # subjects: snapshots
+# rig: pair
 . "$RIG_SRC/test/shell/lib/origins.sh"
 . "$RIG_SRC/test/shell/lib/release.sh"
 lvm=lvm.plain
@@ -12,11 +13,11 @@ on 1 $lvm lvcreate -y -an -i 2 -L 8M -n data vg
 on_all $lvm lvchange -asy vg/data
 
 echo "missing daemons"
-daemon_stop 3 csnapd
-check_refusal 1 'n3: csnapd is not running' lvcreate -s -n one -L 4M vg/data
-daemon_stop 3 clvmd
-daemon_stop 3 cmirrord
-check_refusal 1 'clvmd is not running on n3' lvcreate -s -n one -L 4M vg/data
+daemon_stop 2 csnapd
+check_refusal 1 'n2: csnapd is not running' lvcreate -s -n one -L 4M vg/data
+daemon_stop 2 clvmd
+daemon_stop 2 cmirrord
+check_refusal 1 'clvmd is not running on n2' lvcreate -s -n one -L 4M vg/data
 cluster_up
 stack_is
 
@@ -31,17 +32,17 @@ stack_is one
 load_verify
 
 echo "plain LVM on an inactive node"
-on 3 lvchange -aln vg/data
-check_inactive vg/data 3
-check_refusal 3 'locked by other host' $lvm lvchange -asy vg/data
-check_refusal 3 'locked by other host' $lvm lvchange -y -asy vg/one
-check_refusal 3 'locked by other host' $lvm lvchange -aey vg/data
+on 2 lvchange -aln vg/data
+check_inactive vg/data 2
+check_refusal 2 'locked by other host' $lvm lvchange -asy vg/data
+check_refusal 2 'locked by other host' $lvm lvchange -y -asy vg/one
+check_refusal 2 'locked by other host' $lvm lvchange -aey vg/data
 
 echo "plain LVM comes first"
 on_all lvchange -aln vg/data
-on 3 $lvm lvchange -asy vg/data
+on 2 $lvm lvchange -asy vg/data
 check_refusal 1 'plain LVM' lvchange -asy vg/data
-on 3 $lvm lvchange -an vg/data
+on 2 $lvm lvchange -an vg/data
 on_all lvchange -asy vg/data
 load_start
 snapshot_check one
@@ -53,12 +54,12 @@ wait_for 60 "the end of the snapshot's devices" stack_is
 load_continues
 
 echo "without snapshots, the LV and its lock are LVM's again"
-snapshot_take 3 two
+snapshot_take 2 two
 on 1 lvremove -y vg/two
 stack_is
 load_verify
-on 3 $lvm lvchange -an vg/data
-check_refusal 3 'locked by other host' $lvm lvchange -aey vg/data
-on 3 $lvm lvchange -asy vg/data
+on 2 $lvm lvchange -an vg/data
+check_refusal 2 'locked by other host' $lvm lvchange -aey vg/data
+on 2 $lvm lvchange -asy vg/data
 on_all $lvm lvchange -an vg/data
 on 2 $lvm lvremove -y vg/data

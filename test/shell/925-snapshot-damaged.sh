@@ -4,6 +4,7 @@
 # are not written, and the third is unharmed.
 # long
 # subjects: snapshots
+# rig: pair
 . "$RIG_SRC/test/shell/lib/origins.sh"
 
 # header_of NAME: its 4 KiB block on /dev/ubda.

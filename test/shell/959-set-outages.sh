@@ -4,7 +4,7 @@
 # crashes. A set is refused if a node lacks the memory for its workers.
 # long
 # subjects: arrays clients snapshots
-# rig: pair-arrays --script-time 900 --disks 2
+# rig: pair-arrays --script-time 900
 . "$RIG_SRC/test/shell/lib/sets.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/change.sh"

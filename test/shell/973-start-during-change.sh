@@ -3,7 +3,7 @@
 # A guest can start during a command on its stopped disk, and a script's habits do no harm.
 # long
 # subjects: activation changes pvmove snapshots
-# rig: pair-arrays --disks 3 --size 96M
+# rig: pair-arrays --size 96M
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper

@@ -3,7 +3,7 @@
 # The copy before a merge is complete when the command returns, and ends with a failed array.
 # long
 # subjects: snapshots
-# rig: pair-arrays --disks 3 --size 96M
+# rig: pair-arrays --size 96M
 . "$RIG_SRC/test/shell/lib/stores.sh"
 
 pv=/dev/mapper

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Storage arrays that can fail. Sourced first, by tests with one of the *-arrays profiles.
+# Storage arrays that can fail. Sourced first, by tests with a profile that has unused disks.
 #
 # Array a is /dev/mapper/a, a map over /dev/ubda, and so on. The map starts at an offset, so that
 # LVM finds each label once. NODES is a list such as "1 3", by default all running nodes.
