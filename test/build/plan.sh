@@ -33,6 +33,13 @@ while read -r old new; do
 done < <(grep -v '^#' merged)
 is 'a path names a script' "$(./run -n "$PWD"/202-*)" "$(./run -n '2?2' | sed -n 1p)"
 ok 'the scripts of cmirror-test exist' ./run -n $(sed '/^#/d' ../../debian/cmirror-tests.scripts)
+# The budget of scripts/check --full. Lower it when you can; a new script must displace another.
+full_minutes=240
+minutes=$(python3 lib/plan.py full-minutes 2>&1)
+ok "a full run takes $minutes processor minutes" test "$minutes" -le $full_minutes
+is 'consecutive seeds reach every script that is not left to a release' \
+	"$(for seed in 1 2 3 4 5 6; do CM_SEED=$seed ./run -n --full; done | names | uniq)" \
+	"$(S=$(sed -n 's/^0 of //p' ../long/turns) ./run -n -a | names)"
 like 'an unknown subject is refused' "$(./run -n @snapshot)" '^Bail out! no subject .* snapshots '
 for shard in 0/2 3/2 2; do
 	like "so is the shard $shard" "$(./run -n --shard $shard)" '^Bail out! --shard'
@@ -66,6 +73,17 @@ scripts/save-times measured
 is 'the last times of existing scripts are saved' "$(grep ^shell/ test/times)" "$(sed 1d measured)"
 is 'and balance the shards' "$(test/shell/run -n --shard 2/2 | names | xargs)" '202-a 203-a'
 like 'other text is refused' "$(scripts/save-times test/shell/run 2>&1)" 'expected NAME WALL CPU'
+
+# Three scripts on one boot of three nodes, which takes 9 s.
+minutes() { echo "$*" > test/long/turns && python3 test/shell/lib/plan.py full-minutes 2>&1; }
+mkdir test/long
+printf 'shell/%s\n' '201-a 1 111' '202-a 1 60' '203-a 1 180' > test/times
+is 'the budget counts all scripts, and their boot' "$(minutes)" 6
+is 'of a group, it counts the dearest turn' "$(minutes 1 of 201 202) $(minutes 0 of 203)" '5 3'
+like 'a group with an unknown script is refused' "$(minutes 1 of 201 204)" 'no shell test is called'
+like 'so is a script in two places' "$(minutes 1 of 201 20?)" '201-a is named twice'
+touch test/shell/204-a.sh
+like 'and one that was never measured' "$(minutes)" '204-a is not in test/times'
 
 passes() { latency_check write "$@" > /dev/null 2>&1 && echo yes || echo no; }
 export RIG_SLOW=6
