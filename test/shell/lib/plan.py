@@ -15,7 +15,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent.parent
 UNMEASURED_S = (120.0, 60.0)
-JOB_WALL_S = 600  # a boot is small beside this, and the last job does not run alone for long
+JOB_WALL_S = 1800  # a boot is small beside this, and the last job does not run alone for long
 JOB_MIN_CPU_S = 100  # below this, another boot costs more than an even share gains
 BOOT_CPU_S = 3  # for each node
 UNSHARED = {'--bare', '--packages', '--san', '--systemd'}
