@@ -32,7 +32,8 @@ while read -r old new; do
 	is "the former $old still runs" "$(./run -n "${old%%-*}" "$old" | names)" "$new"
 done < <(grep -v '^#' merged)
 is 'a path names a script' "$(./run -n "$PWD"/202-*)" "$(./run -n '2?2' | sed -n 1p)"
-ok 'the scripts of cmirror-test exist' ./run -n $(sed '/^#/d' ../../debian/cmirror-tests.scripts)
+ok 'the scripts of cmirror-test exist' \
+	xargs ./run -n < <(sed '/^#/d' ../../debian/cmirror-tests.scripts)
 # The budget of scripts/check --full. Lower it when you can; a new script must displace another.
 full_minutes=240
 minutes=$(python3 lib/plan.py full-minutes 2>&1)

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# lvmdbusd, while the other node writes to the mirror. With plain LVM as /sbin/lvm, a lock refuses its
-# changes. With the diversion, it extends the mirror and takes a snapshot.
+# lvmdbusd, while the other node writes to the mirror. With plain LVM as /sbin/lvm, a lock refuses
+# its changes. With the diversion, it extends the mirror and takes a snapshot.
 # long
 # subjects: clients
 # rig: pair

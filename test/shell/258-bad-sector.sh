@@ -34,6 +34,6 @@ for leg in 0 1; do
 	leg_is $leg "$table"
 done
 on 2 cmirrorctl stats --openmetrics | has '^cmirror_mirror_leg_rewrites_total{.*mimage_1"} 1$'
-writers_finish
+writers_finish "1 2"
 writers_check 2 /dev/vg/data
 on 1 cmirrorctl check vg/data

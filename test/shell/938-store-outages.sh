@@ -30,12 +30,12 @@ round_end() {
 short_outage() {
 	local array=$1
 	round_begin "short$array" "array $array fails for a while"
-	array_fail $array
+	array_fail "$array"
 	load_continues
-	legs_wait "$(without $array)" "vg/short$array"
+	legs_wait "$(without "$array")" "vg/short$array"
 	snapshot_check first "short$array"
 	snapshot_take 1 "during$array"
-	array_restore $array
+	array_restore "$array"
 	load_verify
 	all_healed
 	store_is_on "during$array" a b
@@ -46,13 +46,13 @@ site_outage() {
 	local array=$1 server
 	round_begin "site$array" "array $array fails with the server"
 	server=$(server_of "site$array")
-	array_fail $array
+	array_fail "$array"
 	crash_fenced "$server"
 	load_lost "$server"
 	load_continues
 	snapshot_check first "site$array"
 	load_verify
-	array_restore $array
+	array_restore "$array"
 	arrays_boot "$server" a b
 	wait_for 120 "the activation" stack_is first "site$array"
 	round_end "site$array"
