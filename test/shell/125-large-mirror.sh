@@ -7,8 +7,8 @@
 # subjects: log scale
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 regions=$((1 << 24)) region_sect=8 page_regions=32512
-# Downwards, because the module marks ahead of a writer that goes on to the next region.
-written="$((regions - 1)) $((64 * page_regions + 63)) $page_regions $((page_regions - 1)) 0"
+# At both ends of pages, but not beside each other: there the module would mark ahead.
+written="0 $((page_regions - 1)) $((2 * page_regions)) $((64 * page_regions + 63)) $((regions - 1))"
 
 disk log 80M
 for leg in 0 1; do dmsetup create cmt-leg$leg --table "0 $((regions * region_sect)) zero"; done
