@@ -39,7 +39,7 @@ void act_init(struct act *act, const struct mir *mir)
 {
 	memset(act, 0, sizeof(*act));
 	act->mir = mir;
-	if ((mir->has_log || mir->has_temporary_leg) && guard_is_available())
+	if (!mir->is_plain && guard_is_available())
 		act->deadline_s = vg_policy_of(mir_vg_tags(mir)).io_deadline_s;
 }
 
@@ -92,8 +92,7 @@ static int table_load(struct act *act, enum mir_client client, struct cm_errmsg 
 	act->table.len_sect = act->mir->len_sect;
 	act->table.is_read_only = act->mir->is_read_only;
 	mir_live_describe(act->mir, &act->devs, client, &act->table.live);
-	if (act->table.live.legs.set.count)
-		legs_pad(act, client);
+	legs_pad(act, client);
 	return mirror_table_load(&act->table, &act->cookie, err);
 }
 
@@ -262,10 +261,7 @@ static bool maps_a_pv(const struct mir_seg *seg)
 /* A guard that came later could not take over I/O that already hangs. 0 or -ENOMEM. */
 static int tables_guard(const struct act *act, const struct mir_sub *sub, struct tables *t)
 {
-	const struct mir *mir = act->mir;
-
-	/* Without leg states, only the destination of a move can be given up. */
-	if (!act->deadline_s || (!mir->has_log && sub != &mir->leg[mir->leg_count - 1]))
+	if (!act->deadline_s)
 		return 0;
 	t->guarded = calloc(t->count, sizeof(*t->guarded));
 	t->guard_params = calloc(sub->seg_count, GUARD_PARAMS_BYTES);
@@ -308,8 +304,6 @@ static int sub_tables_build(struct act *act, uint32_t index, struct tables *t,
 			    struct cm_errmsg *err)
 {
 	const struct mir_sub *sub = mir_sub_at(act->mir, index);
-	/* Without its destination a move runs, fails and is aborted. */
-	bool is_temporary = act->mir->has_temporary_leg && index + 1 == act->mir->leg_count;
 	int r;
 
 	t->is_sparse = index < act->mir->leg_count;
@@ -317,12 +311,11 @@ static int sub_tables_build(struct act *act, uint32_t index, struct tables *t,
 	act->missing &= ~(1u << index);
 	if (!r)
 		return tables_guard(act, sub, t);
-	if (r == -ENOMEM || r == -ENOSPC || !(act->allows_missing || is_temporary))
+	if (r == -ENOMEM || r == -ENOSPC || !act->allows_missing)
 		return r;
 	if (r == -ERANGE && !*act->warning.text)
 		act->warning = *err;
-	if (act->allows_missing)
-		act->missing |= 1u << index;
+	act->missing |= 1u << index;
 	t->target[0] = (struct dmdev_target){ 0, sub->len_sect, "error", "" };
 	t->count = 1;
 	return 0;
@@ -473,11 +466,6 @@ int act_sub_reshape(struct act *act, uint32_t index, struct cm_errmsg *err)
 	struct dmdev_info info;
 	int r = dmdev_info(device.uuid, &info, err);
 
-	if (!r && act->keeps_lost && !mir_sub_is_complete(sub) && info.exists &&
-	    info.has_live_table && !info.is_suspended) {
-		*dev = info.dev;
-		return 0;
-	}
 	if (!r)
 		r = sub_tables_build(act, index, &t, err);
 	if (!r && info.exists) {
@@ -594,7 +582,7 @@ int act_tidy(struct act *act, const struct mir_live *before, struct cm_errmsg *e
 
 	act_settle(act);
 	for (uint32_t i = 0; i < before->leg_count; i++)
-		if (!has_part(act, before->leg[i]) || !act->table.live.legs.set.count)
+		if (!has_part(act, before->leg[i]))
 			write_only_down(&before->leg[i], 1, &act->cookie);
 	for (uint32_t i = 0; i < mir_live_sub_count(before); i++)
 		if (!has_part(act, mir_live_sub_at(before, i)))

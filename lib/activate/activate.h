@@ -21,7 +21,6 @@ struct act { /* zeroed by act_init(); what is up belongs to it until act_undo() 
 	uint32_t cookie;
 	uint32_t deadline_s;	/* of the guards in new tables of sub-LVs (guard.h); 0 = none */
 	bool awaits_links;	/* new sub-LVs get no cookie; see dmdev_link_wait() */
-	bool keeps_lost;	/* act_reshape(): a part without its disk keeps its device */
 	/* A sub-LV whose PV cannot be read gets an error table. */
 	bool allows_missing;
 	uint32_t missing;	/* those sub-LVs, as a mask in the order of mir_sub_at() */
@@ -40,7 +39,7 @@ int act_legs_up(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 int act_mirror_load(struct act *act, enum mir_client client, struct cm_errmsg *err) CM_MUST_CHECK;
 int act_mirror_start(struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* act->missing as a mask of the legs of log format 2. */
+/* act->missing as a mask of the legs of mir_legs.h. */
 uint32_t act_missing_legs(const struct act *act);
 
 /*

@@ -86,17 +86,6 @@ int guard_hold_set(dev_t dev, bool is_held)
 	return setting_write(DEVICES_FILE, dev, "held", is_held);
 }
 
-int guard_drop(const char *dm_uuid, struct cm_errmsg *err)
-{
-	struct dmdev_info info;
-	int r = dmdev_info(dm_uuid, &info, err);
-
-	if (r || !info.exists)
-		return r;
-	cm_err_set(err, "cannot write to " TABLES_FILE);
-	return setting_write(TABLES_FILE, makedev(info.dev.major, info.dev.minor), "dropped", true);
-}
-
 int guard_late_writes_each(void (*fn)(void *ctx, const struct late_write *write), void *ctx)
 {
 	FILE *file = fopen(WRITES_FILE, "re");

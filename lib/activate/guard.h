@@ -15,9 +15,6 @@ struct guard_status guard_status_of(dev_t dev);
 /* Allows or forbids abandoning requests. 0; -EBUSY if some are; -ENODEV if it has no guard. */
 int guard_hold_set(dev_t dev, bool is_held) CM_MUST_CHECK;
 
-/* Drops a leg that has no leg state, for the life of its table. 0 also if it has no guard. */
-int guard_drop(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
-
 struct late_write {
 	dev_t dev;
 	uint64_t start_sect, end_sect;

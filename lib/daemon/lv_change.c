@@ -23,7 +23,7 @@ static const struct key {
 	KEY(FLAG, "trymirrorlog", wants_log_copies), KEY(FLAG, "repair", is_repair),
 	KEY(FLAG, "replace", is_replace), KEY(FLAG, "failed", drops_failed),
 	KEY(FLAG, "newlegs", has_new_legs), KEY(FLAG, "insync", wants_sync),
-	KEY(FLAG, "unasked", is_unasked), KEY(FLAG, "firstlost", drops_first_leg),
+	KEY(FLAG, "unasked", is_unasked),
 	KEY(FLAG, "test", is_test),
 };
 

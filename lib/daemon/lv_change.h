@@ -46,7 +46,6 @@ struct lv_change {
 	bool is_replace;	/* a step of lvconvert --replace */
 	bool is_unasked;	/* by policy: only about what every node has lost */
 	bool drops_failed;	/* a repair that may remove only legs in the failed state */
-	bool drops_first_leg;	/* a repair, and that leg's disk is missing here */
 	bool has_new_legs;	/* without data: every region goes out of sync */
 	bool wants_sync;	/* refuse unless all is in sync at that moment */
 	bool is_test;

@@ -216,33 +216,20 @@ static void errors_parse(const char *params, uint32_t *read_errors, uint32_t *wr
 		dm_pool_destroy(mem);
 }
 
-bool dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors)
+void dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors)
 {
 	struct dm_task *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
 	char *type = NULL, *params = NULL;
 	uint64_t start, len;
-	bool is_mirror = false;
 
 	*read_errors = *write_errors = 0;
 	if (dmt && dm_task_no_flush(dmt) && dm_task_run(dmt)) {
 		(void)dm_get_next_target(dmt, NULL, &start, &len, &type, &params);
-		is_mirror = type && params && !strcmp(type, "mirror");
-		if (is_mirror)
+		if (type && params && !strcmp(type, "mirror"))
 			errors_parse(params, read_errors, write_errors);
 	}
 	if (dmt)
 		dm_task_destroy(dmt);
-	return is_mirror;
-}
-
-enum dmdev_legs dmdev_legs_look(const char *dm_uuid)
-{
-	uint32_t read_errors, write_errors;
-
-	dmdev_leg_errors(dm_uuid, &read_errors, &write_errors);
-	if (write_errors)
-		return DMDEV_LEGS_BAD;
-	return read_errors ? DMDEV_LEGS_READ_ERROR : DMDEV_LEGS_GOOD;
 }
 
 /* "striped N CHUNK ...": N areas, a chunk apart; else one. */

@@ -55,19 +55,11 @@ bool dmdev_is_type(const char *dm_uuid, const char *type);
 /* The status line of the first target. It waits for no I/O. */
 bool dmdev_status(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES]);
 
-enum dmdev_legs { DMDEV_LEGS_GOOD, DMDEV_LEGS_READ_ERROR, DMDEV_LEGS_BAD };
-
 /*
- * What has a leg of this mirror had since its live table was loaded: no error; none but of reads,
- * which another leg has served; or one of a write, a copy or a flush? Until there is another table
- * dm-mirror keeps away from it. Good when nobody can say.
+ * The errors of a mirror's legs since its live table was loaded, as masks of table positions: those
+ * with read errors only, and those with other errors. Both are 0 if the status cannot be read.
  */
-enum dmdev_legs dmdev_legs_look(const char *dm_uuid);
-/*
- * The same per position in the table, as masks: with read errors only, and with other errors.
- * Returns whether the device has a mirror table.
- */
-bool dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors);
+void dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors);
 
 struct dmdev_area {
 	uint64_t start_sect, end_sect;

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "lib/edit/mir_edit_int.h"
-#include "lib/mirror/mir_legs.h"
+#include "lib/format/legs.h"
 
 #define REGION_SECT	4096U		/* LVM's default */
 #define REGIONS_WANTED	(1U << 20)	/* at most */
@@ -67,7 +67,9 @@ static int start(struct mir_edit *e, const void *tag)
 	mir_edit_value_drop(lv, "lock_args");
 	if (!lv->key || mir_edit_filter(e, lv, kept, true))
 		return -ENOMEM;
-	return mir_edit_tag_add(e, mir_edit_child(e->lvs, e->mir->lv_name, false), tag);
+	lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
+	mir_edit_tag_drop(lv, MOVE_TAG_FAILED);
+	return mir_edit_tag_add(e, lv, tag);
 }
 
 static uint32_t region_size(uint64_t len_sect)
@@ -121,27 +123,6 @@ int move_edit_start(const char *text, const char *vg_name, const char *lv_name, 
 	free(wrapped);
 	mir_free(mir);
 	return r;
-}
-
-/* ---- failure ---- */
-
-static int fail(struct mir_edit *e, const void *arg)
-{
-	const struct move *move = e->mir->move;
-
-	(void)arg;
-	if (!move || !move->destination_lv) {
-		cm_err_set(e->src.err, "%s/%s is not being moved", e->src.vg_name, e->mir->lv_name);
-		return -EALREADY;
-	}
-	return mir_edit_word_set(e, mir_edit_child(e->lvs, move->destination_lv, false), "tags",
-				 MOVE_TAG_FAILED, true);
-}
-
-int move_edit_fail(const char *text, const char *vg_name, const char *lv_name, char **out,
-		   struct cm_errmsg *err)
-{
-	return mir_edit_run(text, vg_name, lv_name, fail, NULL, out, err);
 }
 
 /* ---- finish ---- */
@@ -212,11 +193,12 @@ static int finish(struct mir_edit *e, const void *order)
 		return -EALREADY;
 	}
 	if (mir->move->has_failed) {
-		cm_err_set(e->src.err, "the destination of %s/%s has missed the I/O deadline, so "
-			   "the move can only be aborted", mir->vg_name, mir->lv_name);
+		cm_err_set(e->src.err, "the destination of %s/%s has failed, so the move can "
+			   "only be aborted", mir->vg_name, mir->lv_name);
 		return -EIO;
 	}
 	mir_edit_tag_drop(lv, mir->move->tag);
+	mir_edit_tag_drop(lv, MOVE_TAG_FAILED);
 	if (mir->move->destination_lv) {
 		struct dm_config_node *to =
 			mir_edit_child(e->lvs, mir->move->destination_lv, false);

@@ -18,9 +18,6 @@ void move_order_tag(const struct mir *mir, char tag[MOVE_ORDER_BYTES]);
  */
 int move_edit_start(const char *text, const char *vg_name, const char *lv_name, char **out,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
-/* Makes it impossible to finish the move. -EALREADY: it has no destination. */
-int move_edit_fail(const char *text, const char *vg_name, const char *lv_name, char **out,
-		   struct cm_errmsg *err) CM_MUST_CHECK;
 /*
  * Substitutes the new extents, if any, and removes the traces of the move. -EALREADY: no move.
  * -EIO: it has failed.

@@ -16,7 +16,8 @@ static int member_check(const struct commit_request *request, const struct commi
 		cm_err_set(err, "the storage of %s is split: %s sees a PV that this node lacks, "
 			   "and would not see the change. Restore the link, or stop the nodes of "
 			   "one site", request->vg, voter->name);
-	else if (voter->sees_more && (request->flags & COMMIT_ANY_NODE))
+	else if (voter->sees_more &&
+		 (request->flags & (COMMIT_ANY_NODE | COMMIT_HERE)) == COMMIT_ANY_NODE)
 		cm_err_set(err, "%s sees a PV that this node lacks", voter->name);
 	else
 		return 0;

@@ -16,6 +16,7 @@
 enum commit_flags {
 	COMMIT_ANY_NODE = 1,	/* automatic: a node that sees more PVs does it instead */
 	COMMIT_FORCED = 2,	/* the administrator gives up newer metadata */
+	COMMIT_HERE = 4,	/* automatic too, but no other node would do it */
 };
 
 /* A configured node, including the one that asks. */

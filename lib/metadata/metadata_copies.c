@@ -131,7 +131,7 @@ static bool is_mark(const struct dm_config_node *section, const char *key, const
 {
 	if (!strcmp(key, "tags"))
 		return has_prefix(word, STALE_TAG_LEG) || has_prefix(word, STALE_TAG_PV) ||
-		       !strcmp(word, STALE_TAG_SKIP);
+		       has_prefix(word, STALE_TAG_OFFLINE) || !strcmp(word, STALE_TAG_SKIP);
 	if (strcmp(key, "flags") != 0)
 		return false;
 	if (!strcmp(word, "ACTIVATION_SKIP"))

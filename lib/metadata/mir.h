@@ -38,11 +38,11 @@
 #define MIR_LOG_COPY_SUFFIX	"_mlog_mimage_0"
 #define MIR_DM_NAME_BYTES	128u
 #define MIR_STRAYS_MAX		16u	/* more are found when these are gone */
-#define MIR_GEN_FIRST 1u /* gen= of a table without leg states */
 
 /* See lib/mirror/stale_mark.h. */
 #define STALE_TAG_LEG	"cmirror_stale_"	/* on the LV, with the UUID of a stale sub-LV */
 #define STALE_TAG_COMPARE "cmirror_compare_"	/* besides, if its LUN may have lost any data */
+#define STALE_TAG_OFFLINE "cmirror_leg_offline_"	/* besides, with a core log */
 #define STALE_TAG_SKIP	"cmirror_skip"		/* on the LV: clvmd has set activation skip */
 #define STALE_TAG_PV	"cmirror_missing_"	/* on the VG, with the UUID of a PV to restore */
 #define STALE_TAG_ROLLBACK "cmirror_rollback_"	/* likewise, of a PV in an earlier state */

@@ -196,6 +196,7 @@ int move_read(struct mir_src *src, struct mir *mir)
 
 	if (!name || !move || (mir_src_lv(src, name) && destination_read(src, name, move)))
 		return -ENOMEM;
+	move->has_failed |= move->destination_lv && mir_src_has_word(lv, "tags", MOVE_TAG_FAILED);
 	move->tag = mir_src_has_word(lv, "tags", MOVE_TAG_PLAIN) ? MOVE_TAG_PLAIN : MOVE_TAG;
 	if (!move->destination_lv && !mir_src_has_word(lv, "tags", move->tag))
 		return 0;

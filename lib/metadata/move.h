@@ -9,7 +9,7 @@
 #define MOVE_TAG	"cmirror_move"		/* on a mirror */
 #define MOVE_TAG_PLAIN	"cmirror_move_plain"	/* on a linear or striped LV */
 #define MOVE_TAG_FROM	"cmirror_from:"		/* on the destination: PV_UUID:FIRST+COUNT... */
-#define MOVE_TAG_FAILED	"cmirror_move_failed"	/* on the destination: it may get late writes */
+#define MOVE_TAG_FAILED	"cmirror_move_failed"	/* on the LV; 0.4.0 put it on the destination */
 #define MOVE_SUFFIX	"_mimage_move"		/* of the destination LV and the temporary leg */
 #define MOVE_NEW_SUFFIX	MIR_NEW_LEG "0"		/* of the destination LV before the start */
 

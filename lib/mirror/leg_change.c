@@ -121,21 +121,22 @@ static int records_check(const struct check *check)
 	return -EUCLEAN;
 }
 
-/* The result is a mirror. Without leg records, it trusts its first leg and writes to all legs. */
+/* The result is a mirror. With a new log, it trusts its first leg and writes to all legs. */
 static int remainder_check(const struct check *check, const struct leg_change *change)
 {
 	const struct leg_states *states = &check->view->states;
 	const struct leg_set *set = &check->view->legs.set;
 	uint32_t images = set->images & ~change->dropped, logs = set->logs & ~change->dropped_logs;
+	bool needs_all = change->needs_all || (set->logs && !logs);
 	uint32_t first = leg_bit(leg_next(images, 0)), down = (images | logs) & ~states->live;
 
 	if (logs && !(logs & states->live & ~states->joining))
 		return refuse(check, logs, "no other log copy would remain");
-	if ((change->needs_first || change->needs_all || !logs) && !(first & states->current))
+	if ((change->needs_first || needs_all) && !(first & states->current))
 		return refuse(check, first, "as the first leg it would replace the current data");
 	if (change->is_repair)	/* writers may be waiting for it */
 		down &= states->offline;
-	if ((change->needs_all || !logs) && down)
+	if (needs_all && down)
 		return refuse(check, down, "this change needs every leg");
 	return 0;
 }

@@ -44,12 +44,7 @@ uint32_t leg_source_candidates(const struct mir *mir, const struct leg_view *vie
 {
 	uint32_t legs = mir_real_legs(mir) & ~leg_subs_unusable(mir, view);
 
-	if (view->states.gen)
-		return legs & view->states.current;
-	for_each_leg(nr, mir_real_legs(mir))	/* also with a core log, which has no leg set */
-		if (stale_leg_is_marked(mir, &mir->leg[nr]))
-			legs &= ~leg_bit(nr);
-	return legs;
+	return legs & (view->states.gen ? view->states.current : ~stale_legs_marked(mir));
 }
 
 int leg_source_check(const struct mir *mir, const struct leg_view *view, uint32_t legs,

@@ -2,8 +2,11 @@
 /* leg_view.c - see leg_view.h. */
 #include "lib/mirror/leg_view.h"
 
+#include <string.h>
 #include <unistd.h>
 
+#include "lib/daemon/legs_ctl.h"
+#include "lib/daemon/paths.h"
 #include "lib/device/pvdev.h"
 #include "lib/format/admission.h"
 #include "lib/mirror/leg_compare.h"
@@ -55,6 +58,24 @@ static void copies_survey(const struct mir *mir, const struct mir_legs *legs,
 			legs_survey_add_place(survey, &legs->set, nr, place, &record[place][nr]);
 }
 
+/* Unless this node runs it, only the first unmarked leg is known to be current. */
+static void core_view_read(const struct mir *mir, struct leg_view *view)
+{
+	const struct leg_set *set = &view->legs.set;
+	uint32_t marked = stale_legs_marked(mir), live = set->images & ~marked;
+	struct legs_report report;
+	struct cm_errmsg ignored;
+
+	if (!legs_ctl_status(CMIRRORD_SOCKET, mir->log_uuid, &report, &ignored) &&
+	    report.status.states.gen && !memcmp(&report.status.set, set, sizeof(*set)))
+		view->states = report.status.states;
+	else if (marked)
+		view->states = (struct leg_states){
+			.gen = 1, .live = live, .committed = live, .returned = marked,
+			.current = live & leg_bit(leg_next(live & leg_set_real(set), 0)),
+			.offline = stale_legs_offline(mir) };
+}
+
 void leg_view_read(const struct mir *mir, struct leg_view *view)
 {
 	const struct leg_set *set = &view->legs.set;
@@ -65,9 +86,11 @@ void leg_view_read(const struct mir *mir, struct leg_view *view)
 
 	*view = (struct leg_view){ 0 };
 	mir_legs_get(mir, &view->legs);
+	if (set->count && !set->logs)
+		core_view_read(mir, view);
 	/* The records lie at the end, even if plain LVM has extended the mirror beyond its log. */
-	if (!set->count || disk_geom_init(&geom, mir->log.len_sect * 512, 1, mir->region_size_sect,
-					  1, &ignored))
+	if (!set->logs ||
+	    disk_geom_init(&geom, mir->log.len_sect * 512, 1, mir->region_size_sect, 1, &ignored))
 		return;
 	copies_survey(mir, &view->legs, &geom, &survey);
 	view->is_diverged = legs_admit(set, &survey, &choice) == LEG_REFUSAL_DIVERGED;

@@ -12,7 +12,7 @@
 
 struct leg_view {
 	struct mir_legs legs;
-	struct leg_states states;	/* gen 0: there is no record, as with log format 1 */
+	struct leg_states states;	/* gen 0: there is no record */
 	uint32_t unreadable;		/* legs whose log copy cannot be read */
 	uint32_t unconfirmed;		/* of these: the mirror may have continued on them alone */
 	uint32_t rolled_back;		/* were current, but have an older record than they must */
@@ -22,7 +22,10 @@ struct leg_view {
 
 /* ---- leg_view.c ---- */
 
-/* Reads the records from the PVs, so the mirror need not be active. Blocks. */
+/*
+ * Reads the records from the PVs, so the mirror need not be active. A core log has the states of
+ * this node's cmirrord, or else those that its stale marks imply. Blocks.
+ */
 void leg_view_read(const struct mir *mir, struct leg_view *view);
 
 /* Is no copy readable? Then the caller can only pass a witness file to leg_view_assume(). */

@@ -64,7 +64,7 @@ void mir_legs_get(const struct mir *mir, struct mir_legs *legs)
 	uint32_t unpaired;
 
 	memset(legs, 0, sizeof(*legs));
-	if (!mir->log_count || mir->leg_count < 2)
+	if (mir->leg_count < 2)
 		return;
 	set->count = mir->leg_count;
 	set->images = leg_bit(mir->leg_count) - 1;

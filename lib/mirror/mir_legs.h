@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * mir_legs.h - the legs of log format 2 (lib/format/legs.h), derived from a mirror's metadata.
+ * mir_legs.h - the legs of a mirror (lib/format/legs.h), derived from its metadata.
  *
  * The result depends only on UUIDs, so it is the same on all nodes, with or without missing PVs.
  * Pure.
@@ -18,7 +18,7 @@ struct mir_legs {
 
 /*
  * A copy of a mirrored log belongs to the leg with which it shares a PV. Any other copy, and a
- * single log, is a leg without data. set.count is 0 with a core log or fewer than two data legs.
+ * single log, is a leg without data. set.count is 0 with fewer than two data legs.
  */
 void mir_legs_get(const struct mir *mir, struct mir_legs *legs);
 
@@ -27,6 +27,11 @@ const struct mir_sub *mir_legs_sub(const struct mir *mir, const struct mir_legs 
 
 /* Mask of the legs whose data or log copy lies on a missing PV. */
 uint32_t mir_legs_missing(const struct mir *mir, const struct mir_legs *legs);
+
+static inline bool mir_has_core_log(const struct mir *mir)
+{
+	return mir->leg_count > 1 && !mir->has_log;
+}
 
 bool mir_subs_share_pv(const struct mir_sub *one, const struct mir_sub *other);
 /* Does some PV hold a part of every leg? */

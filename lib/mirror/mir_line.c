@@ -34,11 +34,9 @@ static CM_PRINTF(2, 3) void line_add(struct line *line, const char *fmt, ...)
 static void log_add(struct line *line, const struct mir_live *live)
 {
 	const char *kind = live->has_log ? "disk" : "core";
-	uint32_t words = 4u + live->has_log + live->is_nosync;
-	char legs[KABI_LEGS_BYTES] = "";
+	char legs[KABI_LEGS_BYTES];
+	uint32_t words = 4u + live->has_log + live->is_nosync + kabi_legs_print(&live->legs, legs);
 
-	if (live->legs.set.count)
-		words += kabi_legs_print(&live->legs, legs);
 	if (live->client == MIR_CLIENT_MODULE)
 		line_add(line, "cmirror-%s %u %s", kind, words, live->log_uuid);
 	else
@@ -46,9 +44,8 @@ static void log_add(struct line *line, const struct mir_live *live)
 			 live->log_uuid, kind);
 	if (live->has_log)
 		line_add(line, " %u:%u", live->log.major, live->log.minor);
-	line_add(line, " %u%s gen=%u legs=%016" PRIx64 "%s%s", live->region_size_sect,
-		 live->is_nosync ? " nosync" : "", live->gen, live->legs_hash, *legs ? " " : "",
-		 legs);
+	line_add(line, " %u%s gen=%u legs=%016" PRIx64 " %s", live->region_size_sect,
+		 live->is_nosync ? " nosync" : "", live->gen, live->legs_hash, legs);
 }
 
 static bool is_write_only(const struct mir_live *live, uint32_t nr)
@@ -108,7 +105,7 @@ void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, enum 
 	(void)snprintf(live->log_uuid, sizeof(live->log_uuid), "%s", mir->log_uuid);
 	memcpy(live->leg, devs->leg, sizeof(live->leg));
 	mir_legs_get(mir, &legs);
-	live->gen = legs.set.count ? LEG_TABLE_GEN : MIR_GEN_FIRST;
+	live->gen = LEG_TABLE_GEN;
 	live->legs.set = legs.set;
 	for_each_leg(nr, legs.set.logs) {
 		struct mir_dev dev = devs->log_copy[legs.copy[nr]];
@@ -117,13 +114,6 @@ void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, enum 
 	}
 	copies_list(live);
 	mir_live_set_layout(live, live->legs.layout);
-}
-
-uint32_t mir_live_log_format(const struct mir_live *live)
-{
-	if (!live->has_log)
-		return 0;
-	return live->legs.set.count ? 2 : 1;
 }
 
 void mir_line_build(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,

@@ -37,8 +37,8 @@ struct mir_devs {		/* where the parts of a mirror are on this node */
  *
  * N counts the words from UUID to legs=. With a core log: clustered-core (cmirror-core) REGION, no
  * device, and nosync if @mir->is_synced. Never with a disk log: there that is said once, in the log
- * (hazard L14). G is 1 with a core log. A disk log has 2, and the arguments for its leg states
- * after legs= (doc/internals/degraded.md).
+ * (hazard L14). G is 2, and the arguments for the leg states follow legs=
+ * (doc/internals/degraded.md).
  */
 void mir_line_build(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,
 		    char out[MIR_LINE_BYTES]);
@@ -74,7 +74,7 @@ struct mir_live {
 	uint32_t region_size_sect, gen;
 	bool is_nosync;
 	uint64_t legs_hash;
-	struct kabi_legs legs;		/* set.count is 0 without leg states */
+	struct kabi_legs legs;		/* set.count is 0 in some tables of 0.4.0 */
 };
 
 /* The legs, then the log copies. */
@@ -88,14 +88,11 @@ static inline struct mir_dev mir_live_sub_at(const struct mir_live *live, uint32
 	return index < live->leg_count ? live->leg[index] : live->log_copy[index - live->leg_count];
 }
 
-/* Log format 2: the log copy of leg @nr. */
+/* The log copy of leg @nr. */
 static inline struct mir_dev mir_live_log_of(const struct mir_live *live, uint32_t nr)
 {
 	return (struct mir_dev){ live->legs.log[nr].major, live->legs.log[nr].minor };
 }
-
-/* 0 without a disk log. Only an earlier release loads a table with format 1. */
-uint32_t mir_live_log_format(const struct mir_live *live);
 
 /* The two halves of mir_line_build(). */
 void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "lib/format/legs.h"
+#include "lib/mirror/stale_mark.h"
 
 static uint32_t legs_of(const struct mir *mir)
 {
@@ -56,6 +57,9 @@ bool restored_keeps_log(const struct mir *restored, const struct mir *present)
 	    restored->log.len_sect != present->log.len_sect ||
 	    restored->region_size_sect != present->region_size_sect ||
 	    (restored->has_log && strcmp(restored->log_uuid, present->log_uuid) != 0))
+		return false;
+	/* An outdated mark would make a core log start from another leg. */
+	if (!restored->has_log && (stale_legs_marked(restored) & ~stale_legs_marked(present)))
 		return false;
 	for (uint32_t i = 0; i < mir_sub_count(restored); i++) {
 		const struct mir_sub *a = mir_sub_at(restored, i), *b = mir_sub_at(present, i);

@@ -11,6 +11,7 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/metadata_search.h"
 #include "lib/metadata/mir_sub.h"
+#include "lib/metadata/move.h"
 #include "lib/mirror/mir_legs.h"
 #include "lib/mirror/rollback.h"
 #include "lib/mirror/vg_policy.h"
@@ -58,16 +59,42 @@ bool stale_leg_needs_comparison(const struct mir *mir, const struct mir_sub *sub
 	return leg_has_tag(mir, sub, STALE_TAG_COMPARE);
 }
 
-uint32_t stale_legs_marked(const struct mir *mir)
+static uint32_t legs_with_tag(const struct mir *mir, const char *prefix)
 {
 	struct mir_legs legs;
-	uint32_t marked = 0;
+	uint32_t tagged = 0;
 
 	mir_legs_get(mir, &legs);
 	for_each_leg(nr, leg_set_all(&legs.set))
-		if (stale_leg_is_marked(mir, mir_legs_sub(mir, &legs, nr)))
-			marked |= leg_bit(nr);
-	return marked;
+		if (leg_has_tag(mir, mir_legs_sub(mir, &legs, nr), prefix))
+			tagged |= leg_bit(nr);
+	return tagged;
+}
+
+uint32_t stale_legs_marked(const struct mir *mir)
+{
+	return legs_with_tag(mir, STALE_TAG_LEG);
+}
+
+uint32_t stale_legs_offline(const struct mir *mir)
+{
+	return legs_with_tag(mir, STALE_TAG_OFFLINE) & stale_legs_marked(mir);
+}
+
+void stale_mirror_fill(struct stale_mirror *mirror, const struct cml_legs_status *status)
+{
+	const struct leg_states *states = &status->states;
+
+	mirror->set = status->set;
+	mirror->stale = legs_behind(status);
+	mirror->added = leg_set_real(&status->set) & ~states->current & ~mirror->stale;
+	mirror->down = mirror->stale & ~states->live;
+	if (status->set.logs || !states->gen)
+		return;
+	/* The next start takes the first unmarked leg as its source. */
+	mirror->stale |= mirror->added & (leg_bit(leg_next(states->current, 0)) - 1);
+	mirror->offline = mirror->stale & states->offline;
+	mirror->has_failed_move = leg_set_temporary(&status->set) & ~states->live;
 }
 
 bool stale_text_has_marks(const char *text)
@@ -110,7 +137,8 @@ static const char *tag_suffix(const struct dm_config_value *tag, const char *pre
 
 static const char *tagged_leg(const struct dm_config_value *tag)
 {
-	return tag_suffix(tag, STALE_TAG_LEG) ?: tag_suffix(tag, STALE_TAG_COMPARE);
+	return tag_suffix(tag, STALE_TAG_LEG) ?: tag_suffix(tag, STALE_TAG_COMPARE) ?:
+	       tag_suffix(tag, STALE_TAG_OFFLINE);
 }
 
 static bool has_tag(struct planner *p, const struct dm_config_node *node, const char *prefix,
@@ -155,22 +183,6 @@ static struct stale_step *step_add(struct planner *p, const char *words, const c
 
 /* ---- LVs ---- */
 
-/* Only a mirror with a disk log starts without one of its parts. */
-static bool is_dispensable(const struct planner *p, const struct dm_config_node *lv)
-{
-	const struct lv_index *index = lv_index_of(p->tree, p->src.lvs);
-	const char *leg = strstr(lv->key, "_mimage_");
-	char name[NAME_MAX];
-
-	if (strstr(lv->key, "_mlog"))
-		return true;
-	if (!leg || !index)
-		return false;
-	(void)snprintf(name, sizeof(name), "%.*s", (int)(leg - lv->key), lv->key);
-	lv = lv_index_find(index, LV_BY_NAME, name);
-	return lv && dm_config_find_node(lv->child, "segment1/mirror_log");
-}
-
 static void areas_count(struct planner *p, const struct dm_config_node *lv)
 {
 	for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib) {
@@ -185,8 +197,9 @@ static void areas_count(struct planner *p, const struct dm_config_node *lv)
 			use = &p->use[pv_index(p->in->pvs,
 					       dm_config_find_str(pv->child, "id", ""))];
 			use->areas++;
-			if (p->in->is_for_activation && !use->is_needed)
-				use->is_needed = !is_dispensable(p, lv);
+			/* Only a mirror starts without one of its parts. */
+			use->is_needed |= p->in->is_for_activation && !strstr(lv->key, "_mlog") &&
+					  !strstr(lv->key, "_mimage_");
 			if (strstr(lv->key, "_rimage_") || strstr(lv->key, "_rmeta_"))
 				use->raid_lv = lv->key;
 		}
@@ -285,12 +298,30 @@ static bool has_stale_store(struct planner *p, const struct mir *mir)
 	return false;
 }
 
+/* The marks that only a core log needs. */
+static const char *core_options(struct planner *p, const struct mir *mir,
+				const struct stale_mirror *running)
+{
+	uint32_t offline = stale_legs_offline(mir);
+	const char *options = "";
+
+	if (running->has_failed_move && mir->move->range_count && !mir->move->has_failed)
+		options = "\t--addtag=" MOVE_TAG_FAILED;
+	for_each_leg(nr, (offline ^ running->offline) & running->stale)
+		options = format(p, "%s\t--%stag=" STALE_TAG_OFFLINE "%s", options,
+				 offline & leg_bit(nr) ? "del" : "add", mir->leg[nr].uuid);
+	return options;
+}
+
 static void lv_change(struct planner *p, const struct mir *mir, const struct dm_config_node *lv,
-		      const char *stale)
+		      const char *stale, const char *options)
 {
 	/* Plain LVM activates a store with its origin, whatever its own flag says. */
 	bool skips = (*stale && !mir->is_store) || has_stale_store(p, mir);
-	const char *options = "";
+	const char *news = *stale || skips ?
+		"recorded a stale leg in the metadata; plain LVM will not activate the LV" :
+		*options ? "recorded that the destination of its move has failed" :
+			   "removed the record of stale legs from the metadata";
 	struct stale_step *step;
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next) {
@@ -319,9 +350,7 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 	if (!*options)
 		return;
 	step = step_add(p, format(p, "lvchange%s\t%s/%s", options, mir->vg_name, lv->key),
-			format(p, "%s/%s: %s", mir->vg_name, lv->key, *stale || skips ?
-			       "recorded a stale leg in the metadata; plain LVM will not activate "
-			       "the LV" : "removed the record of stale legs from the metadata"));
+			format(p, "%s/%s: %s", mir->vg_name, lv->key, news));
 	if (!step)
 		return;
 	step->lv = format(p, "%s", lv->key);
@@ -372,7 +401,7 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
 		is_marked |= tagged_leg(tag) != NULL;
 	if (!is_marked && !may_add && !may_be_old && !may_have_mirrored_store(p, lv) &&
-	    !(running && (running->stale || running->added)))
+	    !(running && (running->stale || running->added || running->has_failed_move)))
 		return;
 	r = mir_any_from_tree(p->tree, p->in->vg_name, lv->key, &mir, p->src.err);
 	if (r) {
@@ -385,12 +414,13 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 	snapshots_invalidate(p, mir, &rollback);
 	mir_legs_get(mir, &legs);
 	/* During a change, the states are those of other legs. */
-	if (running && running->set.count &&
-	    (running->set.count != legs.set.count ||
-	     memcmp(running->set.id, legs.set.id, legs.set.count * sizeof(*legs.set.id))))
-		running = NULL;
-	lv_change(p, mir, lv, running ? stale_by_state(p, mir, &legs, running) :
-		  stale_by_tags(p, mir, lv, rollback.legs ?: may_add ? p->in->unvouched(mir) : 0));
+	if (running && running->set.count == legs.set.count &&
+	    !memcmp(running->set.id, legs.set.id, legs.set.count * sizeof(*legs.set.id)))
+		lv_change(p, mir, lv, stale_by_state(p, mir, &legs, running),
+			  core_options(p, mir, running));
+	else
+		lv_change(p, mir, lv, stale_by_tags(p, mir, lv, rollback.legs ?:
+						    may_add ? p->in->unvouched(mir) : 0), "");
 	mir_free(mir);
 }
 

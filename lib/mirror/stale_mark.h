@@ -9,16 +9,23 @@
 #define CM_MIRROR_STALE_MARK_H
 
 #include "lib/format/legs.h"
+#include "lib/format/legs_status.h"
 #include "lib/metadata/vgtext.h"
 
 /* A mirror that runs on this node. */
 struct stale_mirror {
 	char lv_uuid[MIR_UUID_BYTES];
-	struct leg_set set;	/* count 0 = log format 1 */
+	struct leg_set set;
 	uint32_t stale;		/* legs that have missed writes */
 	uint32_t down;		/* of @stale: not being rebuilt */
 	uint32_t added;		/* in their first copy; marked only under a mirror policy */
+	/* Only a core log has these, because it has no other record. */
+	uint32_t offline;	/* of @stale */
+	bool has_failed_move;
 };
+
+/* What the marks have to say about a mirror in these states. */
+void stale_mirror_fill(struct stale_mirror *mirror, const struct cml_legs_status *status);
 
 struct rollback;
 
@@ -66,6 +73,8 @@ bool stale_leg_is_marked(const struct mir *mir, const struct mir_sub *sub);
 bool stale_leg_needs_comparison(const struct mir *mir, const struct mir_sub *sub);
 /* As a mask of mir_legs.h. */
 uint32_t stale_legs_marked(const struct mir *mir);
+/* Those of them that are offline, if the mirror has a core log. */
+uint32_t stale_legs_offline(const struct mir *mir);
 /* Could this metadata text contain a mark? */
 bool stale_text_has_marks(const char *text);
 

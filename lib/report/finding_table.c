@@ -255,7 +255,6 @@ static const struct {
 	DOCTOR(LOCAL_FILE_SYSTEM, "local-file-system", WARNING, RISK),
 	DOCTOR(NO_NETDEV, "no-netdev", WARNING, RISK),
 	DOCTOR(NO_FENCE_AFTER, "no-fence-after", WARNING, RISK),
-	DOCTOR(OLD_LOG_FORMAT, "old-log-format", WARNING, RISK),
 	DOCTOR(MULTIPATH_QUEUES, "multipath-queues", WARNING, RISK),
 	DOCTOR(NVME_QUEUES, "nvme-queues", WARNING, RISK),
 	DOCTOR(NVME_GIVES_UP, "nvme-gives-up", WARNING, RISK),

@@ -180,7 +180,7 @@ struct report_mirror {
 	bool is_log_failed;		/* on any node */
 
 	uint32_t log_format;		/* 0 = core log */
-	bool has_leg_states;		/* log format 2, and this node has joined */
+	bool has_leg_states;		/* this node has joined the log */
 	struct leg_set leg_set;		/* that the states refer to */
 	bool is_uncommitted;		/* the last change of leg states */
 	uint32_t commit_waits_for;	/* a node, or 0 */

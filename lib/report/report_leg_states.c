@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* report_leg_states.c - the states of legs and log copies (log format 2) in a report. Pure. */
+/* report_leg_states.c - the states of legs and log copies in a report. Pure. */
 #include <stdio.h>
 #include <string.h>
 
@@ -11,7 +11,7 @@ static bool is_consistent(const struct cml_legs_status *status)
 	const struct leg_set *set = &status->set;
 	uint32_t all = leg_bit(set->count) - 1;
 
-	if (leg_set_all(set) != all || !set->logs || !legs_are_several(set->images) ||
+	if (leg_set_all(set) != all || !legs_are_several(set->images) ||
 	    set->images & (set->images + 1) || set->images >> REPORT_LEGS_MAX)
 		return false;
 	return !status->states.gen || leg_states_ok(&status->states, all);
@@ -68,12 +68,11 @@ bool report_leg_states_read(const struct object *object, uint32_t nodeid,
 	for (size_t i = 0; i < object->count; i++)
 		if (legs_report_take(&legs, object->pair[i].key, object->pair[i].value) < 0)
 			return false;
-	mirror->log_format = mirror->is_core ? 0 : 1;
+	mirror->log_format = mirror->is_core ? 0 : 2;
 	if (!legs.status.set.count)
 		return true;
 	if (!is_consistent(&legs.status))
 		return false;
-	mirror->log_format = 2;
 	mirror->needs_table = legs.status.needs_table;
 	mirror->is_witness_behind = legs.witness_failed;
 	if (legs.status.states.gen)

@@ -109,10 +109,6 @@ static void leg_read(struct mir_dev dev, struct report_leg *leg)
 
 static void legs_read(struct report_mirror *mirror, const struct mir_live *live, bool with_devices)
 {
-	uint32_t logs = live->legs.set.logs;
-
-	if (!logs && live->has_log)
-		logs = leg_bit(live->leg_count);
 	mirror->leg_count = live->leg_count;
 	for (uint32_t nr = 0; nr < live->leg_count; nr++) {
 		mirror->leg[nr].nr = nr;
@@ -120,7 +116,7 @@ static void legs_read(struct report_mirror *mirror, const struct mir_live *live,
 			leg_read(live->leg[nr], &mirror->leg[nr]);
 	}
 	mirror->log_copy_count = 0;
-	for_each_leg(nr, logs) {
+	for_each_leg(nr, live->legs.set.logs) {
 		uint32_t copy = mirror->log_copy_count++;
 
 		mirror->log_copy[copy].nr = nr;

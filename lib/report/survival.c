@@ -96,13 +96,13 @@ static uint32_t mirror_causes(const struct aftermath *after, const struct surviv
 {
 	uint32_t causes = 0;
 
-	if (lv->lacks_leg_states)
-		return CAUSE_BIT(NO_LEG_STATES);
+	if (lv->has_core_log && (is_running || !left->has_log))
+		return is_running ? 0 : CAUSE_BIT(FIRST_LEG);
 	if (!left->has_current_log)
 		return left->has_log && !is_running ? CAUSE_BIT(STALE_LOG) : CAUSE_BIT(NO_LOG);
 	if (is_running)
 		return 0;
-	if (left->has_unseen_log && !after->has_witnesses)
+	if ((left->has_unseen_log || lv->has_core_log) && !after->has_witnesses)
 		causes |= CAUSE_BIT(NO_WITNESS);
 	if (left->has_unseen_log && lv->is_unrecorded)
 		causes |= CAUSE_BIT(UNRECORDED);
@@ -209,11 +209,10 @@ static const struct {
 	[CAUSE_NO_WITNESS] = { "no-witness",
 			       "a node that is down may know that the remaining leg is stale" },
 	[CAUSE_STALE_LOG] = { "stale-log", "the remaining copy of its log is out of date" },
+	[CAUSE_FIRST_LEG] = { "first-leg", "with a core log, it starts only from its first leg" },
 	[CAUSE_LOST_SNAPSHOT] = { "lost-snapshot", "a lost snapshot must be removed first" },
 	[CAUSE_CUT_OFF] = { "cut-off", "a node that uses it reaches no current copy" },
 	[CAUSE_QUEUEING] = { "queueing", "multipath or NVMe holds the I/O without a time limit" },
-	[CAUSE_NO_LEG_STATES] = { "no-leg-states",
-				  "with a core log, it needs a repair" },
 	[CAUSE_NO_LOG] = { "no-log", "no copy of its log remains, so it needs a repair" },
 	[CAUSE_NO_METADATA] = { "no-metadata", "no PV with the metadata of its VG remains" },
 	[CAUSE_UNFINISHED] = { "unfinished", "its creation or resync was interrupted" },

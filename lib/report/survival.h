@@ -17,8 +17,9 @@ enum outcome { OUTCOME_CONTINUES, OUTCOME_NEEDS_FORCE, OUTCOME_WAITS, OUTCOME_LO
 /* In the order of their outcomes. Of several, the last one counts. */
 enum cause {
 	CAUSE_NONE,
-	CAUSE_MODE, CAUSE_UNRECORDED, CAUSE_NO_WITNESS, CAUSE_STALE_LOG, CAUSE_LOST_SNAPSHOT,
-	CAUSE_CUT_OFF, CAUSE_QUEUEING, CAUSE_NO_LEG_STATES, CAUSE_NO_LOG, CAUSE_NO_METADATA,
+	CAUSE_MODE, CAUSE_UNRECORDED, CAUSE_NO_WITNESS, CAUSE_STALE_LOG, CAUSE_FIRST_LEG,
+	CAUSE_LOST_SNAPSHOT,
+	CAUSE_CUT_OFF, CAUSE_QUEUEING, CAUSE_NO_LOG, CAUSE_NO_METADATA,
 	CAUSE_UNFINISHED, CAUSE_NO_HEARTBEAT, CAUSE_NO_QUORUM,
 	CAUSE_MERGE, CAUSE_ORIGIN, CAUSE_STALE_LEG, CAUSE_NO_COPY, CAUSE_INVALID,
 	CAUSE_END
@@ -35,7 +36,7 @@ struct survival_pv {
 /* A leg, a log copy on other PVs, or all extents of an LV. It needs each of its PVs. */
 struct survival_part {
 	size_t pv_count, *pv;
-	bool has_data, has_log;
+	bool has_data, has_log;	/* with a core log, the leg from which it would start has that */
 	bool is_current;
 	bool is_dropped;	/* the log shows that the mirror has run without it */
 };
@@ -51,7 +52,7 @@ struct survival_lv {
 	uint64_t active_on;
 	size_t set_count;	/* it needs all; a mirror has one */
 	struct survival_set *set;
-	bool is_mirror, lacks_leg_states, is_unrecorded, is_unfinished;
+	bool is_mirror, has_core_log, is_unrecorded, is_unfinished;
 	bool is_snapshot, is_merging, is_invalid;
 	size_t origin;
 };

@@ -13,18 +13,12 @@ static void needs_resume(void *ctx, const char *uuid)
 	CM_ASSERT(strlen(uuid) < sizeof(((struct cmq_reader *)NULL)->member_log));
 }
 
-static void level(void *ctx, const char *uuid, bool is_synced)
-{
-	(void)is_synced;
-	needs_resume(ctx, uuid);
-}
-
 static void one(const uint8_t *data, size_t size, const char *uuid)
 {
 	char *text = fuzz_text(data, size);
 	struct cmq_status s;
 	struct cmq_reader reader = { .status = &s, .uuid = uuid,
-				     .watch = { .on_wish = needs_resume, .on_level = level } };
+				     .watch = { .on_wish = needs_resume } };
 
 	memset(&s, 0, sizeof(s));
 	fuzz_lines(text, cmq_reader_line, &reader);

@@ -29,9 +29,8 @@ static void files_observe(const struct volume *volume, struct model_lv *lv)
 static void devices_observe(const struct volume *volume, struct model_lv *lv)
 {
 	model_areas_clear(lv);
-	lv->has_leg_states = volume->legs.set.count;
 	lv->images = volume->has_device ? BOTH_LEGS : 0;
-	lv->table_legs = volume->legs.states.current;
+	lv->table_legs = volume->legs.set.count ? volume->legs.states.current : BOTH_LEGS;
 	for_each_leg(nr, lv->images)
 		model_area_add(lv, volume->leg_dev[nr], leg_bit(nr),
 			       volume->legs.set.logs & leg_bit(nr));
@@ -50,6 +49,7 @@ static void cmirrord_observe(struct volume *volume, struct model_lv *lv, bool is
 	volume->seen_live = volume->legs.states.live;
 	lv->legs = volume->legs;
 	lv->legs_ms = model->logs_ms;
+	lv->question.ask = volume->legs.marks_ask;
 	if (is_poll)
 		lv->log = volume->log;
 	if (!volume->has_device) {

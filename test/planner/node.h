@@ -102,7 +102,7 @@ bool dev_is_readable(dev_t dev);
 bool dev_is_writable(dev_t dev);
 void disk_renumber(struct disk *disk);
 void volume_set_phase(struct volume *volume, enum record_phase phase);
-void volume_use_core_log(struct volume *volume);
+void volume_lose_states(struct volume *volume);
 void volume_fill_store(struct volume *volume, uint64_t percent);
 void leg_fail(struct volume *volume, uint32_t nr);
 void legs_return(struct volume *volume, uint32_t legs);

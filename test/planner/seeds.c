@@ -118,7 +118,7 @@ static void faults_heal(uint64_t seed)
 {
 	random_state = seed << 20;
 	node_start(VOLUMES);
-	volume_use_core_log(&node.volume[0]);
+	volume_lose_states(&node.volume[0]);
 	node.on_start = job_disturb;
 	node.checks_wakeups = seed % 2;
 	node.repair_delay_s = below(2) ? below(10) : below(100);

@@ -158,9 +158,9 @@ static void module_events(void)
 
 static void refreshes(void)
 {
-	errors_begin(ERRORS_WRITE);
+	errors_begin(ERRORS_SUSPEND);
 	STARTS(ERRORS, 120, "1 3.1 51 111", "after an event, until they are gone, and each minute");
-	STARTS(REFRESH, 120, "1.1", "once for a write error");
+	STARTS(REFRESH, 120, "1.1", "once for an error that holds the I/O");
 
 	errors_begin(ERRORS_READ);
 	jobs[JOB_REFRESH].is_futile = true;
@@ -293,7 +293,7 @@ static void repairs_of_failed_legs(void)
 static void lost_begin(void)
 {
 	degraded_begin(20, false);
-	volume_use_core_log(mirror);
+	volume_lose_states(mirror);
 }
 
 static void repairs_of_lost_parts(void)
@@ -362,11 +362,36 @@ static void moves(void)
 	STARTS(END_MOVE, 20, "", "not while a real leg is away");
 
 	move_begin();
-	volume_use_core_log(mirror);
-	mirror->log.rank = mirror->log.has_failed_leg = true;
+	mirror->log.rank = 1;
+	leg_fail(mirror, 1);
 	run_until(3);
-	mirror->log.has_failed_leg = false;
-	STARTS(END_MOVE, 20, "6!", "aborted although a refresh hides the failure");
+	legs_return(mirror, leg_bit(1));
+	STARTS(END_MOVE, 20, "6!", "aborted although the destination returns");
+
+	move_begin();
+	mirror->legs.states.committed = BOTH_LEGS;
+	node.peer_lacks_legs = true;
+	leg_fail(mirror, 1);
+	STARTS(END_MOVE, 10, "", "not before the failure is committed");
+	mirror->legs.states.committed = leg_bit(0);
+	STARTS(END_MOVE, 20, "10!", "but then");
+}
+
+static void questions(void)
+{
+	begin(2);
+	STARTS(ANSWER, 10, "", "none without a question");
+	jobs[JOB_ANSWER].is_futile = true;
+	mirror[0].legs.marks_ask = mirror[1].legs.marks_ask = 1;
+	STARTS(ANSWER, 13, "10 11.1 12.2", "at once, for all LVs, and again while one stays open");
+	mirror[0].legs.marks_ask = mirror[1].legs.marks_ask = 0;
+	STARTS(ANSWER, 20, "", "not after that");
+
+	begin(1);
+	mirror->is_changing = true;
+	mirror->generation++;
+	mirror->legs.marks_ask = 1;
+	STARTS(ANSWER, 1, "0", "also during a change");
 }
 
 static void snapshots(void)
@@ -498,13 +523,14 @@ static void maps(void)
 	STARTS(MAP_QUEUEING, 40, "", "also when only the table shows that");
 
 	no_path_begin(0);
-	volume_use_core_log(mirror);
-	mirror->log.is_copied = false;
-	STARTS(MAP_QUEUEING, 20, "", "stays on for the source of a copy with a core log");
-	mirror->log.is_copied = true;
+	mirror->legs.states.current = leg_bit(0);
+	mirror->synced_ms = node.now_ms + 20500;
+	STARTS(MAP_QUEUEING, 20, "", "stays on for the source of a copy");
+	run_until(24);
+	node.cmirrord_hangs = true;	/* so its leg stays current */
 	run_until(30);
 	disk[1].state = DISK_NO_PATH;
-	STARTS(MAP_QUEUEING, 40, "26 31!", "off after the copy, and on when it is needed again");
+	STARTS(MAP_QUEUEING, 40, "25 31!", "off after the copy, and on when it is needed again");
 
 	no_path_begin(EMPTY_DISK);
 	jobs[JOB_MAP_FILTER].result = -EPERM;
@@ -891,6 +917,7 @@ void traces_run(void)
 	repairs_of_failed_legs();
 	repairs_of_lost_parts();
 	moves();
+	questions();
 	snapshots();
 	local_stores();
 	maps();

@@ -37,10 +37,11 @@ void volume_set_phase(struct volume *volume, enum record_phase phase)
 	volume->generation++;
 }
 
-void volume_use_core_log(struct volume *volume)
+/* As when its only log has failed. */
+void volume_lose_states(struct volume *volume)
 {
 	memset(&volume->legs, 0, sizeof(volume->legs));
-	volume->record.log_format = volume->record.log_count = 0;
+	volume->record.log_count = 1;
 	volume->generation++;
 }
 
@@ -123,7 +124,7 @@ void world_init(uint32_t volume_count)
 		struct volume *volume = &node.volume[i];
 
 		*volume = (struct volume){
-			.record = { .vg = "vg", .log_format = 2, .log_count = 2 },
+			.record = { .vg = "vg", .log_count = 2 },
 			.listing = { .is_understood = true, .legs = 2, .legs_wanted = 2 },
 			.legs = { .set = { 2, BOTH_LEGS, BOTH_LEGS, { 11, 12 } },
 				  .states = { .gen = 1, .live = BOTH_LEGS, .current = BOTH_LEGS },

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A disk is lost for good while all nodes write, and nobody types anything: after repair_delay one
 # node repairs the mirror, for all of them. A path that a single node has lost is no reason.
-# Writers wait for that after the loss of the only log, and with a core log after that of a leg.
+# Writers wait for that only after the loss of the only log.
 # long
 # subjects: repair
 # rig: trio --disks 4
@@ -34,13 +34,12 @@ writers_start /dev/vg/data 20 2048 100
 disk=$(first_pv 1 vg/data) table=$(part_table data_mimage_0)
 on 2 "cp /etc/lvm/lvm.conf /run; echo 'devices/global_filter = \"r|$disk\$|\"' >> /etc/lvm/lvm.conf"
 part_is 2 data_mimage_0 "0 81920 error"
-journal_says 'is not repaired: .* n2 vg-data_mimage_0: '
+journal_says 'is not repaired: .*sees the disk of vg/data_mimage_0'
 part_is 2 data_mimage_0 "$table"
 on 2 mv /run/lvm.conf /etc/lvm/lvm.conf
 [ "$(get_lv 1 vg/data stripes)" = 2 ] || die "a leg is gone that only one node had lost"
 writers_end /dev/vg/data
 wait_sync vg/data
-sleep 5		# until every clvmd has seen it
 writers_start /dev/vg/data 20 2048 100
 disk_dies data_mimage_0
 wait_for 60 "the repair" is_linear
@@ -76,7 +75,8 @@ on 1 "dd if=$disk of=/host/head bs=4k count=1 iflag=direct status=none"
 # While it is away nothing has the data for a read.
 writers_blind=1 writers_start /dev/vg/data 20 2048 100
 disk_dies data_mimage_0
-journal_says 'is not repaired: .*has lost its first leg, and the others may lack data'
+wait_for 60 'the loss' on 1 'cmirrorctl status | grep cut-off'
+sleep 15	# three times repair_delay
 [ "$(get_lv 1 vg/data stripes)" = 2 ] || die "the only complete leg is gone"
 on 1 "dd if=/host/head of=$disk bs=4k count=1 oflag=direct conv=notrunc status=none"
 part_is "$(rig_live)" data_mimage_0 "$table"

@@ -43,20 +43,19 @@ for leg in data_mimage_0 data_mimage_1; do
 done
 lose data_mlog $leg
 
-# a disk that can be read, and fails writes: lvm finds it, and the words say what helps
-on 1 lvconvert --mirrorlog core vg/data	# with leg states, the leg would just fail
-leg=$(get_lv 1 vg/data devices | grep -oE 'data_\w+' | tail -1)
-table=$(part_table "$leg")
+# the only log can be read, and fails writes: lvm finds it, and the words say what helps
+on 1 'lvconvert --mirrorlog core vg/data && lvconvert --mirrorlog disk vg/data'
+table=$(part_table data_mlog)
 [ "$(wc -l <<< "$table")" = 1 ]
 read -r _ _ _ at <<< "$table"
 on_all modprobe dm-flakey
 writers_start /dev/vg/data 40 2048 100
-part_is "$(rig_live)" "$leg" \
-	"0 $(part_sectors "$leg") flakey $at 0 3600 1 error_writes"
+part_is "$(rig_live)" data_mlog \
+	"0 $(part_sectors data_mlog) flakey $at 0 3600 1 error_writes"
 wait_for 30 "the failure" check_refusal 1 'one of them fails on n[123]: hide that one' \
 	lvconvert -y --repair vg/data
 hide() { on_all "echo 'devices { global_filter = [ $1 ] }' > /etc/lvm/lvmlocal.conf"; }
-bad=$(disk_of "$leg")
+bad=$(disk_of data_mlog)
 hide "\"r|^$bad\$|\""
 on 1 lvconvert -y --repair vg/data
 writers_wait 120

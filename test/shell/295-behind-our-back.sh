@@ -59,12 +59,11 @@ writers_stop /dev/vg/data
 again
 
 echo "stock lvm: where it is active, and where it is not"
-step lvconvert --mirrorlog core vg/data	# writers wait for the leg
 on 3 lvchange -aln vg/data
 on 3 'vgcfgbackup -f /tmp/now vg; pkill -KILL -o -x clvmd'
 check_refusal 3 'clvmd does not run' vgcfgrestore -y -f /tmp/now vg
 on 3 clvmd
-lose data_mimage_1 "1 2"
+lose data_mlog "1 2"	# writers wait for the only log
 stock_harmless vg/data vgreduce --removemissing --force vg
 on 3 lvm.plain vgreduce --removemissing --force vg
 writers_stop /dev/vg/data
@@ -72,5 +71,5 @@ writers_stop /dev/vg/data
 wait_for 30 "the repair's last word" grep -q 'done: plain LVM had removed the missing' \
 	"$RIG_DIR"/log/syslog-[12]
 on 3 lvchange -asy vg/data
-check_shape vg/data 1 -
+check_shape vg/data 2 core
 again

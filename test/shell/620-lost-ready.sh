@@ -9,4 +9,4 @@
 lost_table ready \
 	'-m1: resumes '{1,2}{' lvextend -L+4M',' lvconvert -b -m2'} \
 	'-m1 --mirrorlog disk: '{'resumes 1','waits 3'}{' lvextend -L+4M',' lvconvert -b -m2'} \
-	'-m1 --mirrorlog core: waits 2 lvextend -L+4M'
+	'-m1 --mirrorlog core: resumes '{1,2}' lvextend -L+4M'

@@ -18,7 +18,7 @@ writers_start /dev/vg/data 600 2048 100
 lost_when_committed 1 lvconvert -b -m1 -R128k vg/data
 fails bg_wait change 60 || die "nobody has said that node 3 waits"
 load_continues '1 2'
-check_refusal 3 'sees the first leg' lvconvert -f --repair vg/data
+check_refusal 3 'sees the disk of' lvconvert -f --repair vg/data
 [ "$(data_has stripes)" = 2 ] || die "the only good leg is gone"
 throttle 100
 wait_for 120 "node 3 to go on" has_settled

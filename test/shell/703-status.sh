@@ -60,15 +60,13 @@ log_is core	# 840-leg-status.sh has the failure of a leg with a disk log
 table=$(part_table data_mimage_1)
 part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
 write 2 0
-health_is 2 leg-failed
-health_is 1 leg-failed
-ctl_says 1 0 'WARNING: a leg failed on n2' status
-ctl_says 2 0 'WARNING: leg data_mimage_1.*: write-failed here' status
+bg_wait write 90
+health_is 2 degraded
+health_is 1 degraded
 metric_is 2 'mirror_leg_failed{mirror="vg/data",leg="data_mimage_1"}' 1
-ctl_picture leg-failed 2 status
+ctl_picture degraded 2 status
 ctl_says 1 1 'a leg has failed: repair that first' check vg/data
 part_is 2 data_mimage_1 "$table"
-bg_wait write 90
 health_is 1 in-sync
 
 log_is disk

@@ -238,32 +238,11 @@ on 1 lvremove -y vg/data
 state removed "$all" '-M(/.*)?' "Manager Mirrors=$(list)"
 signals removed "$all" ''
 
-# With a core log, a leg has no state, and its failure holds the writes.
 log_type=core
 mirror data 200M -R 512k --mirrorlog core
 wait_sync vg/data
 for n in $all; do healthy "$n" > "$RIG_DIR/healthy$n"; done
 state 'core log' "$all"
-for n in $all; do dbus_forget "$n"; done
-table=$(part_table data_mimage_1)
-on_all pkill -STOP -x clvmd
-part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
-bg 2 leg-write "${write[@]}" seek=1000
-leg=("${unsynced[@]}" 'M Health=leg-failed' "M Members=$(but_2 leg-failed true)"
-	'M RecoveryWait'{Cause=leg-failed,Reason=n2.+,Remedy=.+})
-[ "$RIG_MODULE" = all ] || leg+=("M Warnings=$(list 'recovery waits for clvmd on n[123]')")
-# A node can claim the region of the failed write before it hears of the failure.
-maybe=("${job[@]}")
-state 'leg failed' 2 "${leg[@]}" 'M/Leg/1 Health=write-failed' "M/Leg/1 Disks=$(list)"
-state 'leg failed' '1 3' "${leg[@]}"
-maybe=() rest=$resync
-! dbus_signals 2 | has "$started" || rest=${resync#"$started "}
-signals 'leg failed' "$all" "($started )?LegFailed M vg/data 2 n2( $started)?"
-part_is 2 data_mimage_1 "$table"
-on_all pkill -CONT -x clvmd
-bg_wait leg-write 60
-state 'leg back' "$all"
-signals 'leg back' "$all" "$rest"
 
 on 1 lvremove -y vg/data
 dbus_down

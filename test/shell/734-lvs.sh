@@ -110,22 +110,6 @@ on 2 lvchange -aln vg/data
 shows 'not active on this node' 2
 on 2 lvchange -aly vg/data
 
-on 1 lvconvert --mirrorlog core vg/data
-leg=$(part_table data_mimage_1)
-breaks 2 data_mimage_1
-write_on 2
-shows 'leg fails on this node' 2
-shows 'leg fails on another node' "1 3"
-# clvmd refreshes the mirror meanwhile.
-wait_for 20 'one extent out of sync' on 1 'lvs -o sync_percent vg/data | grep -F 97.50'
-breaks "1 3" data_mimage_1
-write_on "1 3"
-shows 'leg fails on all nodes' "1 2 3"
-label_goes /dev/ubdb
-shows "leg's PV is missing" "1 2 3"
-parts_are lv_health_status ,partial
-is_back /dev/ubdb data_mimage_1 "$leg"
-
 log=$(part_table data_mlog)
 breaks 2 data_mlog
 write_on 2

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # Node 1 is upgraded although both nodes set log_format = 1. What node 2 would do with that format
 # is refused by name. Once the setting is gone there, the mirrors convert without a resync.
+# A core log, also that of a moving linear LV, is refused as long as node 2 has that release.
 # long
 # release
 # subjects: log releases
@@ -11,6 +12,7 @@
 . "$RIG_SRC/test/shell/lib/leg-tables.sh"
 
 objection='n2 runs release 0.4.0, and could use log format 1 .*sets log_format = 1'
+core_objection='n2 runs release 0.4.0, which cannot share a core log'
 has_format() { get_table "$1" "$3" | has " gen=$2 "; } # has_format NODE FORMAT VG/LV
 
 version_copy '1 2' release
@@ -24,9 +26,10 @@ wait_sync vg/idle
 format_is 1
 on 1 'lvchange -an vg/idle && lvcreate -qq -y -asy -L4M -n linear vg'
 plant 1 vg/data_mimage_1 12
-writers_start /dev/vg/data 600 256 20
+on 1 'lvcreate -qq -y -an -m1 --mirrorlog core -L4M -n core vg && lvchange -aln vg/data'
+writers_start /dev/vg/data 600 256 20 2
 
-echo "== a table with format 1 survives an installation from source, but cannot be changed"
+echo "== node 1 is upgraded, and does not join a log of format 1"
 version_copy 1 current
 for daemon in cmirrord clvmd; do
 	daemon_stop 1 $daemon
@@ -35,15 +38,9 @@ done
 on 1 clvmd --await-quorum
 check_daemons 1 current cmirrord clvmd
 has 'log_format is ignored' "$RIG_DIR/log/syslog-1"
-load_continues
-check_refusal 2 'n2 runs release 0.4.0.*is active with it' lvextend -L+4M vg/data
-load_continues
-writers_finish 1
-
-echo "== node 1 does not join it again"
-on 1 lvchange -aln vg/data
 check_refusal 1 'n2 runs it with log format 1' lvchange -aly vg/data
 check_inactive vg/data 1
+load_continues 2
 
 echo "== the nodes never start one log with two formats"
 for n in 1 2; do
@@ -54,6 +51,12 @@ on 2 lvchange -asy vg/linear
 check_refusal 2 "$objection" lvconvert -y -b --type mirror -m1 vg/linear
 [ "$(get_lv 1 vg/linear segtype)" = linear ]
 on_all dd if=/dev/zero of=/dev/vg/linear bs=4k count=1 oflag=direct status=none
+
+echo "== the releases share no core log"
+check_refusal 1 "$core_objection" lvchange -aly vg/core
+check_inactive vg/core '1 2'
+for n in 1 2; do check_refusal $n "$core_objection" pvmove -n linear "$(first_pv 1 vg/linear)"; done
+[ "$(get_lv 1 vg/linear segtype)" = linear ]
 
 echo "== node 2 follows a log that node 1 has converted, and cannot convert it back"
 for n in 1 2; do on $n lvchange -aly vg/idle; done

@@ -29,16 +29,7 @@ write_is_held 'the device is suspended'
 on 2 dmsetup resume vg-data
 write_ends
 
-# The module sends the dirty bits of a core log to no other node, so it needs another cause to wait.
-if [ "$(get_status 2 client)" = connector ]; then
-	echo "a write waits for a stopped daemon on another node"
-	on 1 lvconvert -qq -y --mirrorlog core vg/data
-	wait_sync vg/data
-	on 1 pkill -STOP -x corosync
-	write_start bs=4k seek=3000 count=1
-	write_is_held 'requests wait'
-	on 1 pkill -CONT -x corosync
-else
+if [ "$(get_status 2 client)" = kmod ]; then
 	echo "a write waits for the resync range of another node"
 	# A writer cannot cancel a copy between current legs, such as that of an extension.
 	on 1 'cmirrorctl resync pause vg/data && lvextend -L+4M vg/data'
@@ -50,6 +41,6 @@ else
 	write_start bs=1M seek=16 count=4
 	write_is_held 'requests wait'
 	on 1 dmsetup resume vg-data_mimage_1
+	write_ends
 fi
-write_ends
 aux_vg_clean

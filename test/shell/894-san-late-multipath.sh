@@ -42,7 +42,7 @@ outage_mirror 16M
 on 1 lvcreate -qq -y -m1 --mirrorlog core -L 4M -n core vg
 wait_sync vg/core
 on 1 cmirrorctl policy vg --io-deadline 30
-guards_wait 4
+guards_wait 6
 
 echo "== node 2 has never seen the LUN, and its multipathd is late"
 on 2 vgchange -qq -aln vg
@@ -57,7 +57,7 @@ on 2 multipathd
 portal 2 --login
 san_paths_wait b 2
 wait_for 30 "legs on the map" subs_on_path_are 0
-guards_wait 4
+guards_wait 6
 
 echo "== without a deadline, the map gains a path that is in use, and no disk is new"
 deadline_remove

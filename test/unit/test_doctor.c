@@ -519,8 +519,6 @@ static void test_machine(void)
 
 static void test_mirrors(void)
 {
-	EDIT(CMIRRORD, "leg_failed=0", "leg_failed=1");
-	finds("!mirrors", "vg/data: a leg has failed on n1");
 	EDIT(CMIRRORD, "log_failed=0", "log_failed=1");
 	finds("!mirrors", "lvconvert --repair vg/data\n");
 	EDIT(CMIRRORD, "n3\ngone=0", "n3\ngone=1");
@@ -680,8 +678,6 @@ static void test_legs(void)
 	finds("!health", "east -> restore it");
 	ANSWERS(ALARMS, 0, "alarm=duplicate-pv\nlv=vg\ntext=a clone\nremedy=hide it");
 	finds("?mirrors", "vg: a clone -> hide it");
-	EDIT(CLVMD, "parked=0", "log_format=1");
-	finds("?logs", "uses log format 1, so its writes wait when a leg fails -> deactivate it");
 	STUCK(LEGS);
 	finds("?mirrors", "cannot examine the legs");
 	ANSWERS(WITNESS, 1, "Read-only file system\n");

@@ -69,6 +69,8 @@ static void disk_mirror(const char *text)
 	mir_free(m);
 }
 
+#define CORE_ARGS "images=3 ids=6e69a367,0cc67e9e,6b246ae8 logs=-,-,-"
+
 static void core_mirror(const char *text)
 {
 	struct mir_devs devs = { .leg = { { 254, 4 }, { 254, 5 }, { 254, 6 } } };
@@ -86,19 +88,19 @@ static void core_mirror(const char *text)
 	IS_U64(m->leg[2].seg[0].area[0].off_sect, 10240, "offset on the third");
 	mir_line_build(m, &devs, MIR_CLIENT_STOCK, line);
 	(void)snprintf(want, sizeof(want),
-		       "userspace 6 %s integrated_flush clustered-core 4096 gen=1 "
-		       "legs=%016llx 3 254:4 0 254:5 0 254:6 0 1 handle_errors",
+		       "userspace 9 %s integrated_flush clustered-core 4096 gen=2 "
+		       "legs=%016llx " CORE_ARGS " 3 254:4 0 254:5 0 254:6 0 1 handle_errors",
 		       m->dm_uuid, (unsigned long long)mir_legs_hash(m));
 	IS_STR(line, want, "table line");
 	mir_line_build(m, &devs, MIR_CLIENT_MODULE, line);
 	(void)snprintf(want, sizeof(want),
-		       "cmirror-core 4 %s 4096 gen=1 legs=%016llx 3 254:4 0 254:5 0 254:6 0 "
-		       "1 handle_errors",
+		       "cmirror-core 7 %s 4096 gen=2 legs=%016llx " CORE_ARGS
+		       " 3 254:4 0 254:5 0 254:6 0 1 handle_errors",
 		       m->dm_uuid, (unsigned long long)mir_legs_hash(m));
 	IS_STR(line, want, "table line with the module");
 	m->is_synced = true;
 	mir_line_build(m, &devs, MIR_CLIENT_MODULE, line);
-	(void)snprintf(want, sizeof(want), "cmirror-core 5 %s 4096 nosync gen=1 ", m->dm_uuid);
+	(void)snprintf(want, sizeof(want), "cmirror-core 8 %s 4096 nosync gen=2 ", m->dm_uuid);
 	OK(!strncmp(line, want, strlen(want)), "one that is in sync says so: %s", line);
 	mir_free(m);
 }

@@ -225,35 +225,6 @@ static void log_wish(const char *log_failed, const char *leg_failed)
 		cmq_reader_line(&r, line[i][0], line[i][1]);
 }
 
-static char levels[64];
-
-static void on_level(void *ctx, const char *uuid, bool is_synced)
-{
-	size_t len = strlen(levels);
-
-	(void)ctx;
-	(void)snprintf(levels + len, sizeof(levels) - len, "%s%d ", uuid, is_synced);
-}
-
-/* Two logs; a member of the second has lost what @key says. */
-static void levels_are(const char *in_sync, const char *key, const char *want)
-{
-	const char *const line[][2] = {
-		{ "log", "a" }, { "region_count", "8" }, { "in_sync_count", in_sync }, { "", "" },
-		{ "member", "1" }, { "log", "a" }, { "leg_failed", "0" }, { "", "" },
-		{ "log", "b" }, { "region_count", "8" }, { "in_sync_count", "8" }, { "", "" },
-		{ "member", "1" }, { "log", "b" }, { key, "1" },
-	};
-	struct cmq_status s = { .nodeid = 2 };
-	struct cmq_reader r = { .status = &s, .watch = { .on_level = on_level } };
-
-	levels[0] = '\0';
-	for (size_t i = 0; i < CM_ARRAY_COUNT(line); i++)
-		cmq_reader_line(&r, line[i][0], line[i][1]);
-	cmq_reader_end(&r);
-	IS_STR(levels, want, "levels, %s of a in sync, %s of b", in_sync, key);
-}
-
 static void status(void)
 {
 	static const char *const line[][2] = {
@@ -309,10 +280,6 @@ static void status(void)
 	IS_U64(needing, 1, "a failed log wants a new table");
 	log_wish("0", "1");
 	IS_U64(needing, 2, "so does a failed leg");
-	levels_are("8", "whole", "a1 b1 ");
-	levels_are("7", "whole", "a0 b1 ");
-	levels_are("8", "leg_failed", "a1 ");
-	levels_are("8", "log_failed", "a1 ");
 	member_flags("1", "0", true);
 	member_flags("0", "1", true);
 	member_flags("0", "1", false);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* The metadata of a pvmove: the temporary leg, and the extents that result. */
+#include "lib/edit/mir_edit.h"
 #include "lib/metadata/move.h"
 
 #include <errno.h>
@@ -75,13 +76,14 @@ static void finish_check(const char *text, const char *map)
 	free(finished);
 }
 
-static void failure_check(const char *text)
+static void failure_check(const char *text, const char *tagged_lv)
 {
+	const struct lv_word words[] = { { "tags", MOVE_TAG_FAILED, true }, { 0 } };
 	char *failed = NULL, *unused = NULL;
 	struct cm_errmsg err;
 	struct mir *mir;
 
-	CM_ASSERT(!move_edit_fail(text, "vg", "data", &failed, &err));
+	CM_ASSERT(!mir_edit_lv_words(text, "vg", tagged_lv, words, &failed, &err));
 	mir = parse(failed);
 	OK(mir->move->has_failed && mir->move->range_count, "a failed move keeps its tables");
 	IS_INT(move_edit_finish(failed, "vg", "data", &unused, &err), -EIO, "and cannot finish");
@@ -108,7 +110,8 @@ static void test_stripe(void)
 	bits_free(&regions);
 	mir_free(mir);
 	IS_INT(move_edit_start(text, "vg", "data", &unused, &err), -EBUSY, "one move at a time");
-	failure_check(text);
+	failure_check(text, "data");
+	failure_check(text, "data" MOVE_SUFFIX);	/* where release 0.4.0 has put it */
 	finish_check(text, "4:a10b20 4:c50b22 8:a14b24 2:c52b28 2:d7b29");
 
 	strstr(text, ":18+2")[1] = '7';

@@ -116,7 +116,7 @@ static void test_states(void)
 		{ "witness_failed=1;", "in-sync", PLUGIN_WARNING, "in its witness file" },
 		{ "paused=1;", "in-sync", PLUGIN_WARNING, "the resync is paused |" },
 		{ "warning=a|b;", "in-sync", PLUGIN_WARNING, "vg/data: a?b |" },
-		{ "legs_count=0;", "in-sync", PLUGIN_OK, "\"log_format\":1" },
+		{ "legs_count=0;", "in-sync", PLUGIN_OK, "\"log_format\":2" },
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
@@ -181,7 +181,6 @@ static void test_obstacles(void)
 		{ "", 3, LEG_REQUEST_OFFLINE, "no current leg" },
 		{ REBUILDING, 2, LEG_REQUEST_OFFLINE, "no current leg" },
 		{ "legs_logs=4;", 5, LEG_REQUEST_OFFLINE, "no current log" },
-		{ "legs_count=0;", 1, LEG_REQUEST_OFFLINE, "log format 1" },
 		{ "legs_gen=0;", 1, LEG_REQUEST_OFFLINE, "try again" },
 		{ "unproven=1;", 1, LEG_REQUEST_OFFLINE, "nor fenced" },
 		{ OFFLINE, 1, LEG_REQUEST_ONLINE, "allowed" },

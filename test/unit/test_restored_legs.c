@@ -2,6 +2,7 @@
 /* Which legs of a metadata backup still hold the data. */
 #include "lib/mirror/restored_legs.h"
 
+#include "lib/mirror/stale_mark.h"
 #include "test/lib/tap.h"
 
 #define ABANDONED (-1)
@@ -50,8 +51,22 @@ static const struct {
 	{ "both legs were replaced", "aaa bbb", "ccc ddd", 3, false, ABANDONED },
 };
 
+static void test_outdated_mark(void)
+{
+	const char *tags[] = { STALE_TAG_LEG "A", NULL };
+	struct layout marked, clean;
+
+	(void)layout_parse(&marked, "aa bb");
+	(void)layout_parse(&clean, "aa bb");
+	marked.mir.tag = tags;
+	*marked.mir.leg[0].uuid = *clean.mir.leg[0].uuid = 'A';
+	OK(!restored_keeps_log(&marked.mir, &clean.mir), "a core log takes no outdated mark");
+	OK(restored_keeps_log(&marked.mir, &marked.mir), "but one that still holds");
+}
+
 int main(void)
 {
+	test_outdated_mark();
 	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
 		struct layout a, b;
 		const struct mir *backup = layout_parse(&a, cases[i].backup);

@@ -13,6 +13,7 @@
 	"stripes=['" pv "'," c "] } }\n"
 #define PV_TAG		STALE_TAG_PV UUID("A")
 #define LEG_TAG		STALE_TAG_LEG UUID("0")
+#define OFFLINE_TAG	STALE_TAG_OFFLINE UUID("0")
 #define SKIPPED		"flags=['ACTIVATION_SKIP'] "
 #define MARKED		.vg = "tags=['" PV_TAG "']", .is_flagged = true, \
 			.lv = SKIPPED "tags=['" LEG_TAG "','" STALE_TAG_SKIP "']"
@@ -32,13 +33,18 @@ static const struct scenario {
 	const char *vg, *lv, *other_lv;		/* additions to the metadata */
 	bool is_absent, is_flagged, is_outdated;	/* PV A */
 	bool is_inactive, is_unused, owns_flags, is_for_activation;
-	uint32_t stale, down, added;
+	uint32_t stale, down, added, offline;
 } scenarios[] = {
 	{ "healthy", "clean", .stale = 0 },
 	{ "array lost", CLAIM ON_B MARK ON_B "marked", .is_absent = true, .stale = 1, .down = 1 },
 	{ "offline", CLAIM ON_B MARK ON_BOTH "marked", .stale = 1, .down = 1 },
 	{ "offline beside another LV", CLAIM ON_BOTH MARK ON_BOTH "marked", .stale = 1, .down = 1,
 	  .other_lv = LINEAR("other", "5", "pv0") },
+	{ "offline with a core log", "lvchange\t--addtag=" OFFLINE_TAG "\tvg/m" ON_B "marked",
+	  MARKED, .is_absent = true, .stale = 1, .down = 1, .offline = 1 },
+	{ "and online again", "lvchange\t--deltag=" OFFLINE_TAG "\tvg/m" ON_B "marked",
+	  .vg = "tags=['" PV_TAG "']", .is_flagged = true, .is_absent = true, .stale = 1, .down = 1,
+	  .lv = SKIPPED "tags=['" LEG_TAG "','" OFFLINE_TAG "','" STALE_TAG_SKIP "']" },
 	{ "already rebuilding", CLAIM ON_BOTH MARK ON_BOTH "marked", .stale = 1 },
 	{ "an added leg", "clean", .added = 1 },
 	{ "an added leg under a policy", CLAIM ON_BOTH MARK ON_BOTH "marked", .added = 1,
@@ -106,7 +112,8 @@ static void plan_print(const struct stale_plan *plan, char *out, size_t size)
 
 static void scenario_run(const struct scenario *s)
 {
-	struct stale_mirror running = { .lv_uuid = UUID("M"), .stale = s->stale, .down = s->down };
+	struct stale_mirror running = { .lv_uuid = UUID("M"), .stale = s->stale, .down = s->down,
+					.offline = s->offline };
 	struct vgtext_pvs *pvs = NULL, *committed = NULL;
 	char text[4096], on_disk[4096], got[1024];
 	struct stale_plan plan = { .mem = NULL };
@@ -138,8 +145,22 @@ static void scenario_run(const struct scenario *s)
 	vgtext_pvs_free(committed);
 }
 
+/* Of three legs that are all live, and have the log copies @logs. */
+static uint32_t stale_while_syncing(uint32_t current, uint32_t logs)
+{
+	struct stale_mirror mirror = { .stale = 0 };
+
+	stale_mirror_fill(&mirror, &(struct cml_legs_status){
+		.set = { 3, 7, logs, { 11, 12, 13 } },
+		.states = { .gen = 1, .live = 7, .current = current } });
+	return mirror.stale;
+}
+
 int main(void)
 {
+	IS_U64(stale_while_syncing(2, 0), 1, "a core log marks a new leg before the current one");
+	IS_U64(stale_while_syncing(1, 0), 0, "but none behind it");
+	IS_U64(stale_while_syncing(2, 7), 0, "and a disk log has its own record");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(scenarios); i++)
 		scenario_run(&scenarios[i]);
 	return tap_done();

@@ -70,8 +70,7 @@ static bool is_skipped(const struct report_leg *leg)
 
 void check_legs_choose(const struct report_mirror *mirror, struct report_mirror *chosen)
 {
-	uint32_t source = mirror->has_leg_states ?
-			  leg_next(report_legs_in(mirror, LEG_CURRENT), 0) : 0;
+	uint32_t source = leg_next(report_legs_in(mirror, LEG_CURRENT), 0);
 
 	*chosen = *mirror;
 	chosen->leg_count = chosen->log_copy_count = 0;
@@ -95,11 +94,10 @@ static int is_same(const struct report_mirror *was, const struct report_mirror *
 		return -ESTALE;
 	check_legs_choose(mirror, now);
 	cm_err_set(err, "a leg has failed: repair that first");
-	if (now->health == REPORT_HEALTH_LEG_FAILED && (now->log_format < 2 || now->leg_count < 2))
+	if (now->health == REPORT_HEALTH_LEG_FAILED && now->leg_count < 2)
 		return -ESTALE;
 	cm_err_set(err, "it is suspended, or being activated: try again");
-	if (!now->size_bytes || !now->is_sync_known ||
-	    (now->log_format > 1 && !now->has_leg_states))
+	if (!now->size_bytes || !now->is_sync_known || !now->has_leg_states)
 		return -EAGAIN;
 	cm_err_set(err, "only one leg is in use, so there is nothing to compare");
 	if (now->leg_count < 2)

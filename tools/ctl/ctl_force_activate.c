@@ -62,6 +62,29 @@ static void metadata_follow(const char *name)
 		(void)fprintf(stderr, "WARNING: %s cannot be changed yet: %s\n", vg.text, err.text);
 }
 
+static bool is_doubtful_core_log(const struct mir *mir)
+{
+	return !mir->has_log && legs_are_several(mir_real_legs(mir)) && leg_subs_missing(mir);
+}
+
+/* A core log starts only after the commit of its stale marks. */
+static void marks_permit(const char *name)
+{
+	struct inventory inventory = { .mirrors = NULL };
+	struct name_lv vg = name_as_lv(name);
+	struct cm_errmsg ignored;
+	bool is_needed = false;
+
+	vg.text[strcspn(vg.text, "/")] = '\0';
+	(void)!inventory_add_vg(&inventory, vg.text, &ignored);
+	INVENTORY_EACH(at, inventory.mirrors)
+		is_needed |= is_doubtful_core_log(at->mir) &&
+			     (!strchr(name, '/') || !strcmp(at->mir->top_name, basename(name)));
+	inventory_free(&inventory);
+	if (is_needed)
+		metadata_follow(name);
+}
+
 static int mirror_force(const struct call *call, struct cm_errmsg *err)
 {
 	const char *name = call->names[0], *pv = call->names[1];
@@ -77,6 +100,7 @@ static int mirror_force(const struct call *call, struct cm_errmsg *err)
 		cm_err_set(err, "%s was not activated", name);
 		return -ECANCELED;
 	}
+	marks_permit(name);
 	r = request_send(request, err);
 	if (r)
 		return r;
@@ -94,7 +118,7 @@ static uint32_t doubtful_select(struct inventory *inventory)
 
 	INVENTORY_EACH(mirror, inventory->mirrors) {
 		leg_view_read(mirror->mir, &view);
-		mirror->selected = view.unconfirmed;
+		mirror->selected = view.unconfirmed || is_doubtful_core_log(mirror->mir);
 		count += mirror->selected != 0;
 	}
 	return count;
@@ -157,6 +181,7 @@ static int vg_force(const struct call *call, struct cm_errmsg *err)
 	} else if (call->is_confirmed ||
 		   ask_yes("WARNING: %u mirrors of %s will lack any writes that only their missing "
 			   "legs hold.\nActivate those not known to be stale", count, vg)) {
+		marks_permit(vg);
 		r = selected_force(&inventory, vg, err);
 	} else {
 		cm_err_set(err, "%s was not activated", vg);

@@ -216,16 +216,12 @@ static const char *offline_obstacle(const struct report_mirror *mirror, uint32_t
 	for_each_leg(nr, remaining)
 		if (report_log_copy_of(mirror, nr))
 			return NULL;
-	return OBSTACLE_LAST_LOG;
+	return mirror->is_core ? NULL : OBSTACLE_LAST_LOG;
 }
 
 const char *leg_change_obstacle(const struct report_mirror *mirror, uint32_t legs,
 				enum leg_request request)
 {
-	if (mirror->is_core)
-		return OBSTACLE_CORE_LOG;
-	if (mirror->log_format < 2)
-		return OBSTACLE_FORMAT_1;
 	if (mirror->health == REPORT_HEALTH_NO_QUORUM)
 		return "this node has no quorum";
 	if (!mirror->has_leg_states || strcmp(mirror->state, "active") != 0)
@@ -280,9 +276,6 @@ static int selection_check(const struct call *call, const struct selection *sele
 		const struct report_mirror *mirror = &selection->report->mirror[i];
 		const char *obstacle = NULL;
 
-		/* It has nothing offline, and must not keep the others from returning. */
-		if (request != LEG_REQUEST_OFFLINE && mirror->log_format < 2 && !*call->names)
-			continue;
 		if (!mirror->size_bytes)
 			obstacle = "its table is not known yet; try again";
 		else if (selection->legs[i])

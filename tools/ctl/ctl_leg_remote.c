@@ -63,14 +63,13 @@ const char *remote_leg_check(struct inventory_mirror *mirror, enum leg_request r
 		return OBSTACLE_DIVERGED;
 	if (request != LEG_REQUEST_OFFLINE)
 		return NULL;
-	if (!mirror->mir->has_log)
-		return OBSTACLE_CORE_LOG;
-	if (!view.states.gen)	/* an activation may start format 2, and cmirrord checks the rest */
-		return mirror->is_active_elsewhere ? OBSTACLE_FORMAT_1 : NULL;
-	remaining = view.states.current & ~mirror->selected;
+	/* Then cmirrord knows more, and checks the request. */
+	if (mirror->mir->has_log ? !view.states.gen : mirror->is_active_elsewhere)
+		return NULL;
+	remaining = (view.states.gen ? view.states.current : leg_bit(0)) & ~mirror->selected;
 	if (!(remaining & view.legs.set.images))
 		return OBSTACLE_LAST_LEG;
-	return remaining & view.legs.set.logs ? NULL : OBSTACLE_LAST_LOG;
+	return !mirror->mir->has_log || (remaining & view.legs.set.logs) ? NULL : OBSTACLE_LAST_LOG;
 }
 
 static int inactive_change(struct inventory_mirror *mirror, enum leg_request request,

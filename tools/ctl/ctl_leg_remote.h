@@ -6,10 +6,6 @@
 #include "tools/ctl/ctl.h"
 #include "tools/ctl/ctl_inventory.h"
 
-#define OBSTACLE_CORE_LOG \
-	"it has a core log, and cannot run without a leg; see lvconvert --mirrorlog"
-#define OBSTACLE_FORMAT_1 \
-	"it uses log format 1, and cannot run without a leg; see cmirrorctl doctor"
 #define OBSTACLE_LAST_LEG "no current leg would remain"
 #define OBSTACLE_LAST_LOG "no current log copy would remain; see lvconvert --mirrorlog mirrored"
 #define OBSTACLE_DIVERGED "the leg has diverged, and may hold writes that the current legs lack; " \

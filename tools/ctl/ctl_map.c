@@ -83,8 +83,7 @@ static int current_log_open(const struct report_mirror *mirror, int *fd, struct 
 		if (copy->condition == LEG_CURRENT)
 			return bdev_open(device, O_RDONLY | O_DIRECT, fd, err);
 	}
-	return mirror->log_format == 1 ?
-	       bdev_open(mirror->log_device, O_RDONLY | O_DIRECT, fd, err) : -ENODEV;
+	return -ENODEV;
 }
 
 /* A page that is read while it is written is a fault, and says that all is marked. */

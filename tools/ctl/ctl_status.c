@@ -95,31 +95,21 @@ static void reads_note(const struct screen *screen, const struct report_mirror *
 /* Who has the same trouble shares a line. */
 static void members_note(const struct screen *screen, const struct report_mirror *mirror)
 {
-	char lost[1024] = "", leg[1024] = "", log[1024] = "", full[1024] = "";
+	char lost[1024] = "", log[1024] = "";
 
 	each_member(member, mirror) {
 		if (member->state == REPORT_MEMBER_LOST)
 			append(lost, sizeof(lost), ", ", member->name);
-		if (member->is_leg_failed)
-			append(leg, sizeof(leg), ", ", member->name);
 		if (member->is_log_failed)
 			append(log, sizeof(log), ", ", member->name);
-		if (member->costs_full_copy)
-			append(full, sizeof(full), ", ", member->name);
 	}
 	if (*lost && !*mirror->wait_cause)
 		screen_note(screen, INDENT, INK_BAD,
 			    "%s left the membership: the resync waits until it is back or "
 			    "fenced", lost);
-	if (*leg && !report_is_degraded(mirror))
-		screen_note(screen, INDENT, INK_BAD, "WARNING: a leg failed on %s: restore its "
-			    "path, or: lvconvert --repair %s", leg, mirror->name);
 	if (*log)
 		screen_note(screen, INDENT, INK_BAD, "WARNING: the log device failed on %s: "
 			    "restore its path, or: lvconvert --repair %s", log, mirror->name);
-	if (*full)
-		screen_note(screen, INDENT, INK_PLAIN, "a failure of %s would cause a full "
-			    "resync", full);
 }
 
 static void advice_print(const struct screen *screen, const struct report *report,

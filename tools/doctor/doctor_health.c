@@ -68,12 +68,6 @@ void check_logs(struct judge *j)
 {
 	if (!judge_needs(j, SOURCE_CLVMD, "clvmd") || !judge_needs(j, SOURCE_HEALTH, "clvmd"))
 		return;
-	FACT_EACH(mirror, j->facts, SOURCE_CLVMD, "mirror")
-		if (object_number(mirror, "log_format") == 1)
-			judge_raise(j, FINDING_OLD_LOG_FORMAT,
-				    "%s/%s uses log format 1, so its writes wait when a leg fails\n"
-				    "deactivate it on all nodes: its next activation converts it",
-				    object_get(mirror, "vg"), object_get(mirror, "lv"));
 	FACT_EACH(problem, j->facts, SOURCE_HEALTH, "problem")
 		if (finding_of(object_get(problem, "problem")) == FINDING_LOG_AT_RISK)
 			problem_say(j, problem);

@@ -18,9 +18,6 @@ static void member_judge(struct judge *j, const char *name, const struct object 
 {
 	const char *node = object_get(member, "name");
 
-	if (object_number(member, "leg_failed") && !is_degraded(j, member))
-		judge_raise(j, FINDING_LEG_FAILED, "%s: a leg has failed on %s\n" REPAIR_CURE, name,
-			    node, name);
 	if (object_number(member, "log_failed"))
 		judge_raise(j, FINDING_LOG_FAILED, "%s: the log has failed on %s\n" REPAIR_CURE,
 			    name, node, name);

@@ -10,6 +10,11 @@ int client_obstacle_explain(uint64_t obstacle, struct cm_errmsg *err)
 
 	if (obstacle == CLIENT_USABLE)
 		return 0;
+	if (obstacle == CLIENT_OLD_MODULE) {
+		cm_err_set(err, "the loaded kernel module is that of release 0.4.0, which can "
+			   "neither run a core log nor move a linear LV: reboot the node");
+		return -ENOTSUP;
+	}
 	if (obstacle == CLIENT_NOT_BOUND)
 		cause = "cmirrord does not use it: restart cmirrord";
 	if (obstacle == CLIENT_BAD_CONF)

@@ -58,18 +58,11 @@ enum cvw_type {
 enum cvw_verb { CVW_ACTIVATE = 1, CVW_DEACTIVATE, CVW_REFRESH, CVW_INITLOG, CVW_CHANGE,
 		CVW_VERB_END };
 
-/* OP ACTIVATE: obey what rules automatic activation. OP CHANGE: READY names the parts that fail
- * there */
+/* OP ACTIVATE: obey what rules automatic activation. OP CHANGE: an automatic repair */
 #define CVW_F_AUTO	1u
 #define CVW_F_ALL	2u	/* OP: all nodes take part. ACTIVE: joiners shall activate it too */
-/* The next three are one bit: no message has more than one of them. */
 /* OP INITLOG, RESUME: regions are in sync from the start (RESUME: of a core log) */
 #define CVW_F_SYNC	4u
-/* OP CHANGE: a repair whose leader misses the first leg; with its GO the other legs count as
- * having all data */
-#define CVW_F_FIRST_LOST 4u
-/* ACTIVE: it has begun to run just now, so no first leg is given up any more */
-#define CVW_F_RESUMED	4u
 #define CVW_F_ON	8u	/* ACTIVE: is active */
 /* OP ACTIVATE: the command's mode replaces that of lvm.conf. */
 #define CVW_F_DEGRADED	4u

@@ -121,12 +121,15 @@ int device_limits_check_memory(const char *list, uint64_t bytes, struct cm_errms
 	return 0;
 }
 
-int device_limits_check_client(const char *list, struct cm_errmsg *err)
+int device_limits_check_client(const char *list, bool starts_mirror, bool has_core_log,
+			       struct cm_errmsg *err)
 {
 	struct entry e;
 
 	while (entry_next(&list, &e)) {
-		if (strcmp(e.kind, "client") != 0 || !client_obstacle_explain(e.value, err))
+		if (strcmp(e.kind, "client") != 0 ||
+		    !(e.value == CLIENT_OLD_MODULE ? has_core_log : starts_mirror) ||
+		    !client_obstacle_explain(e.value, err))
 			continue;
 		cm_err_wrap(err, "%s", e.node);
 		return -ENOTSUP;

@@ -12,7 +12,7 @@
  *	busy		something other than device-mapper holds it exclusively
  *	missing		the node does not see the PV
  *	memory		if csnapd may get a larger store: VALUE is the bytes available
- *	client		the node can start no mirror; VALUE is an enum client_obstacle
+ *	client		the node cannot start every mirror; VALUE is an enum client_obstacle
  *	pvs		always sent: VALUE is vgtext_pvs_hash() of the PVs that the node examined
  *
  * The leader collects them in a list, each followed by a space, the node's name and a newline.
@@ -44,7 +44,8 @@ int device_limits_check(const char *list, const struct device_use *use, struct c
 int device_limits_check_current(const char *list, uint64_t pvs_hash, struct cm_errmsg *err);
 /* Returns 0, or -ENOMEM with @err if a node cannot lock @bytes. */
 int device_limits_check_memory(const char *list, uint64_t bytes, struct cm_errmsg *err);
-/* Returns 0, or -ENOTSUP with @err if a node cannot start a mirror. */
-int device_limits_check_client(const char *list, struct cm_errmsg *err);
+/* Returns 0, or -ENOTSUP with @err if a node cannot start a mirror, or run a core log. */
+int device_limits_check_client(const char *list, bool starts_mirror, bool has_core_log,
+			       struct cm_errmsg *err);
 
 #endif

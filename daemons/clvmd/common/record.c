@@ -87,10 +87,10 @@ int record_write(const struct record *record, struct cm_errmsg *err)
 	n = snprintf(text, sizeof(text),
 		     "phase=%d\nall=%d\nvg=%s\nlv=%s\ndm_uuid=%s\nlog_uuid=%s\n"
 		     "vg_lock_args=%s\nlv_lock_args=%s\nextents=%llx\n"
-		     "log_format=%u\nlog_count=%u\nexclusive=%d\nmove=%d\nrollback=%d\norigin=%s\n",
+		     "log_count=%u\nexclusive=%d\nmove=%d\nrollback=%d\norigin=%s\n",
 		     (int)record->phase, record->is_all, record->vg, record->lv, record->dm_uuid,
 		     record->log_uuid, record->vg_lock_args, record->lv_lock_args,
-		     (unsigned long long)record->extents, record->log_format, record->log_count,
+		     (unsigned long long)record->extents, record->log_count,
 		     record->is_exclusive, (int)record->move, (int)record->rollback,
 		     record->origin);
 	CM_ASSERT(n > 0 && n < (int)sizeof(text));
@@ -130,8 +130,6 @@ static void line_take(struct record *r, const char *key, const char *value)
 		r->rollback = (enum record_rollback)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "extents"))
 		r->extents = strtoull(value, NULL, 16);
-	else if (!strcmp(key, "log_format"))
-		r->log_format = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "log_count"))
 		r->log_count = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "vg"))
@@ -208,7 +206,6 @@ void record_remove(const char *dm_uuid)
 	path_of(dm_uuid, "", path);
 	(void)unlink(path);
 	(void)record_monitor(dm_uuid, true);
-	record_give_up(dm_uuid, NULL);
 	record_reload_set(dm_uuid, NULL);
 	record_events_set(dm_uuid, 0);
 	(void)record_change_set(dm_uuid, NULL);
@@ -232,23 +229,6 @@ bool record_is_monitored(const char *dm_uuid)
 
 	path_of(dm_uuid, ".unmonitored", path);
 	return access(path, F_OK) != 0;
-}
-
-void record_give_up(const char *dm_uuid, const char *leg_uuid)
-{
-	char path[PATH_BYTES];
-
-	path_of(dm_uuid, ".given_up", path);
-	if (!leg_uuid || file_write(path, leg_uuid))
-		(void)unlink(path);
-}
-
-bool record_is_given_up(const char *dm_uuid, const char *leg_uuid)
-{
-	char path[PATH_BYTES], text[TEXT_BYTES];
-
-	path_of(dm_uuid, ".given_up", path);
-	return !text_read(path, text) && !strcmp(text, leg_uuid);
 }
 
 void record_reload_set(const char *dm_uuid, const char *error)

@@ -54,8 +54,7 @@ struct record {
 	char vg_lock_args[128];	/* "" when the VG has no locks */
 	char lv_lock_args[128];
 	uint64_t extents;	/* extent_map_hash() of what runs here; 0 from an older release */
-	/* Of the table, or while CHANGING of the next one; 0 = no disk log, or unknown. */
-	uint32_t log_format, log_count;
+	uint32_t log_count;	/* 0 without a disk log */
 };
 
 static inline const char *record_top(const struct record *record)
@@ -81,14 +80,6 @@ uint64_t record_generation(const char *dm_uuid);
  * lock, and goes with a deactivation. 0 or negative errno. */
 int record_monitor(const char *dm_uuid, bool is_on);
 bool record_is_monitored(const char *dm_uuid);
-
-/*
- * The first leg that a repair was about to take out when the mirror was suspended here, by its LV
- * uuid: a file DM_UUID.given_up, which needs no lock. @leg_uuid NULL: none. What cannot be written
- * is not given up.
- */
-void record_give_up(const char *dm_uuid, const char *leg_uuid);
-bool record_is_given_up(const char *dm_uuid, const char *leg_uuid);
 
 /* Call @fn for each readable record. */
 void record_each(void (*fn)(void *ctx, const struct record *record), void *ctx);

@@ -9,7 +9,7 @@
 
 /* READY codes that clvmd acts on; everything else is only shown. */
 #define WORK_E_NOT_YET		(-11)	/* -EAGAIN: automatic activation: try again later */
-#define WORK_E_LOST	(-121)	/* -EREMOTEIO: a leg or the log does not answer here */
+#define WORK_E_LOST	(-121)	/* -EREMOTEIO: the log does not answer here */
 #define WORK_E_EXCLUSIVE (-26)	/* -ETXTBSY: activate: stock lvm has it active here */
 #define WORK_E_FOREIGN	(-77)	/* -EBADFD: the metadata are not those of the table that runs */
 #define WORK_E_ABSENT (-112) /* -EHOSTDOWN: text "node N": N has a cmirrord but no clvmd */
@@ -20,13 +20,14 @@
 #define WORK_NOTE_HANGING "the disk with the log does not answer there"
 /* Behind "ready 0" of a change: */
 #define WORK_NOTE_ABSENT "not active there"
-#define WORK_NOTE_WHOLE	" (the other legs have all data)"	/* follows what is lost */
 #define WORK_NOTE_FROZEN "frozen on all nodes"		/* after "freeze" */
 #define WORK_NOTE_FROZEN_PART "partly frozen on all nodes"	/* the others have to freeze too */
 /* Behind "ready 0" of a commit: the file system is to be frozen before the suspend. */
 #define WORK_NOTE_FREEZE "freeze"
-/* Behind "done 0" of a refresh, first: */
-#define WORK_NOTE_RELOAD "with a new table"
+
+/* With a node, a VG and an LV (older_format.h). */
+#define OLDER_CORE_LOG "%s runs release 0.4.0, which cannot share a core log with this node, so " \
+	"%s/%s cannot have one or move as a linear LV: upgrade that node first"
 
 /* A line at any time: the mirror needs a sweep. A scan adds " VG LV". */
 #define WORK_LINE_STRAYS "strays"
@@ -42,8 +43,6 @@
 #define MONITOR_LINE_ALIVE	"alive"		/* every second */
 #define MONITOR_LINE_NEWS	"news"		/* a PV or a VG has changed its state */
 #define MONITOR_LINE_CMIRRORD	"cmirrord"	/* whether it answers */
-#define MONITOR_LINE_LEVEL	"level"		/* whether all is in sync; not after a failure */
-#define MONITOR_LINE_DEGRADED	"degraded"	/* whether a leg has failed */
 #define MONITOR_LINE_RECORD	"record"	/* it has been rewritten */
 #define MONITOR_ORDER_CHANGED	"changed"	/* the membership, or the metadata of a mirror */
 #define MONITOR_ORDER_PARKED	"parked"	/* whether that is new */

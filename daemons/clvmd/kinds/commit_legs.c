@@ -9,13 +9,17 @@
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "lib/daemon/witness.h"
 #include "lib/mirror/leg_source.h"
+#include "lib/mirror/mir_legs.h"
+#include "lib/mirror/stale_mark.h"
 
 static void view_read(struct leg_view *view, const struct mir *mir)
 {
 	struct leg_record witness;
 
 	leg_view_read(mir, view);
-	if (leg_view_lacks_log(view) && !witness_file_read(CM_RUN_DIR, mir->log_uuid, &witness))
+	/* cmirrord has no states of a core log once it is suspended. */
+	if ((leg_view_lacks_log(view) || !mir->has_log) &&
+	    !witness_file_read(CM_RUN_DIR, mir->log_uuid, &witness))
 		leg_view_assume(view, &witness);
 }
 
@@ -44,11 +48,9 @@ static struct leg_change change_of_request(const struct work *w)
 
 void commit_legs_open(struct commit_legs *legs, const struct work *w, const struct mir_live *live)
 {
-	if (live && !live->legs.set.count)
-		return;
 	view_read(&legs->view, w->mir);
 	legs->has_states = legs->view.states.gen || legs->view.is_diverged ||
-			   (live && w->mir->has_log);
+			   (live && !w->mir->is_plain);
 	legs->change = change_of_request(w);
 }
 
@@ -100,6 +102,22 @@ static int states_check(const struct commit_legs *legs, const struct work *w, st
 	return -EUCLEAN;
 }
 
+/* A core log starts from its first unmarked leg, and the marks of a disk log lag behind. */
+static int marks_check(const struct commit_legs *legs, const struct work *w, const struct mir *next,
+		       struct cm_errmsg *err)
+{
+	uint32_t first = leg_next(mir_real_legs(next) & ~stale_legs_marked(next), 0);
+
+	if (!mir_has_core_log(next) || !legs->view.states.gen)
+		return 0;
+	for_each_leg(nr, first < LEGS_MAX ? legs->view.states.current & mir_real_legs(w->mir) : 0)
+		if (mir_sub_is_among(&w->mir->leg[nr], &next->leg[first], 1))
+			return 0;
+	cm_err_set(err, "%s/%s would start from a leg that is not current: wait until the mirror "
+		   "is in sync and has no stale marks", w->vg, w->lv);
+	return -EAGAIN;
+}
+
 int commit_legs_check(struct commit_legs *legs, const struct work *w, const struct mir *next,
 		      struct cm_errmsg *err)
 {
@@ -114,7 +132,7 @@ int commit_legs_check(struct commit_legs *legs, const struct work *w, const stru
 	}
 	if (w->is_test)	/* only the real command has these legs failed beforehand */
 		legs->view.unconfirmed &= ~legs->change.dropped_logs;
-	return states_check(legs, w, err);
+	return states_check(legs, w, err) ?: next ? marks_check(legs, w, next, err) : 0;
 }
 
 int commit_legs_confirm(struct commit_legs *legs, const struct work *w, struct cm_errmsg *err)

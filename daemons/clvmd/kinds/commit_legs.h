@@ -7,7 +7,7 @@
 #include "lib/mirror/leg_view.h"
 
 struct commit_legs {
-	bool has_states;	/* log format 2; otherwise every check passes */
+	bool has_states;	/* otherwise it is parked without a record; all checks pass */
 	struct leg_view view;
 	struct leg_change change;
 };

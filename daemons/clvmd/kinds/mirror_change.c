@@ -11,6 +11,7 @@
 #include "daemons/clvmd/metadata/work_redundancy.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/worker/client_choice.h"
+#include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "daemons/clvmd/worker/pin.h"
@@ -18,8 +19,8 @@
 #include "lib/activate/activate.h"
 #include "lib/activate/former_mirror.h"
 #include "lib/activate/leftover.h"
-#include "lib/activate/refresh.h"
 #include "lib/daemon/temporary.h"
+#include "lib/daemon/witness.h"
 
 #define LOG_IO_WAIT_STEPS 20u	/* 50 ms apart */
 #define PIN_WAIT_MS	10000u
@@ -29,10 +30,8 @@ static struct {
 	struct transaction *t;
 	bool was_plain;			/* a linear LV becomes a mirror */
 	bool is_exclusive;
-	bool has_passed_by;		/* a leg, with some writes (cmq.h) */
 	bool is_refused;		/* by cmirrord, at the last attempt to resume */
 	struct mir_live before;
-	uint64_t before_sect;
 	enum mir_client client;
 	struct act act;
 } change;
@@ -44,14 +43,6 @@ static bool lacks_disk(const struct work *w)
 	if (w->mir && w->mir->is_plain)
 		return !mir_sub_is_complete(&w->mir->self);
 	return w->mir && mir_check_complete(w->mir, &ignored);
-}
-
-/* A new table would not know that it fails, and give its errors to whoever reads or writes a region
- * that is not in sync. */
-static bool lacks_first_leg(const struct work *w)
-{
-	return w->mir && !w->mir->is_plain && !change.before.legs.set.count &&
-	       !mir_sub_is_complete(&w->mir->leg[0]);
 }
 
 /* Until the next call. */
@@ -72,24 +63,12 @@ static bool was_parked(void)
 	return change.t->record.phase == RECORD_CHANGING;
 }
 
-/*
- * t0: a repair may take out the first leg, for somebody has typed it, or all knew that the others
- * have all data; t1: all suspend, and no log knows that any more; t2: its leader dies; t3: the next
- * repair, which nobody has asked for. t0 holds until the mirror runs anywhere (host.c hears of it).
- * By uuid: had the first repair been committed, another leg would be the first now.
- */
-static bool is_given_up(const struct work *w)
-{
-	return was_parked() && lacks_first_leg(w) &&
-	       record_is_given_up(w->dm_uuid, w->mir->leg[0].uuid);
-}
-
 /* ---- prepare ---- */
 
 static int check_table(struct work *w, struct cm_errmsg *err)
 {
 	char type[32], params[DMDEV_PARAMS_BYTES];
-	int r = dmdev_table(change.t->device.uuid, type, params, &change.before_sect, err);
+	int r = dmdev_table(change.t->device.uuid, type, params, &(uint64_t){ 0 }, err);
 
 	if (r)
 		return r;
@@ -102,10 +81,11 @@ static int check_table(struct work *w, struct cm_errmsg *err)
 		return -ENOTSUP;
 	}
 	leg_devices_find(w->dm_uuid, &change.before);
-	if (change.before.is_ours)
+	if (change.before.legs.set.count)
 		return 0;
-	cm_err_set(err, "%s/%s is active exclusively here: use plain LVM, or lvchange -an "
-		   "first", w->vg, w->lv);
+	cm_err_set(err, "%s/%s %s lvchange -an first", w->vg, w->lv, change.before.is_ours ?
+		   "runs without leg states, as release 0.4.0 has loaded it:" :
+		   "is active exclusively here: use plain LVM, or");
 	return -EBUSY;
 }
 
@@ -123,8 +103,6 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 		    work_check_log_members(w, &s, err) : work_check_view(w, &s, err);
 	if (r)
 		return r;
-	/* A log at rest does not say. */
-	change.has_passed_by = s.has_passed_by || was_parked();
 	change.client = choice.client;	/* the leader judges the obstacle (work_limits.h) */
 	/* A cmirrord that was started anew meanwhile learns of it from the new table. */
 	if (change.was_plain || s.has_log || was_parked())
@@ -132,32 +110,6 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 	cm_err_set(err, "cmirrord does not know the log of %s/%s: lvchange --refresh %s/%s", w->vg,
 		   w->lv, w->vg, w->lv);
 	return -ENOENT;
-}
-
-/*
- * A path to the log that hangs makes this node late, and before it is too late: once the others
- * have suspended the mirror their writers wait for us, and none of them can take it back while we
- * hold its log. What fails is of interest to a repair by policy only, which looks at the legs, too.
- */
-static int parts_look(struct work *w)
-{
-	bool is_whole = (w->was_whole && !change.has_passed_by) || is_given_up(w);
-	struct mir_live live = change.before;
-	char names[CVW_TEXT_BYTES] = "";
-	int r = 0;
-
-	if (!w->is_auto)
-		live.leg_count = 0;	/* a dead one may take a minute to say so */
-	if (!w->is_auto && live.log_count > 1)	/* a copy may have failed */
-		live.log_count = 0;
-	if (was_parked() && w->is_auto)	/* a new part has no device to be read */
-		work_parts_missing(w->mir, names);
-	else if (!change.was_plain)
-		r = work_parts_lost(&live, names);
-	if (!r && *names && w->is_auto)
-		(void)snprintf(w->note, sizeof(w->note), "%.400s%s", names,
-			       is_whole ? WORK_NOTE_WHOLE : "");
-	return r;
 }
 
 static int check_record(const struct work *w, struct cm_errmsg *err)
@@ -193,7 +145,10 @@ static int prepare(struct transaction *t, struct cm_errmsg *err)
 	/* After the commit there is no way back, and the mirror would stay suspended. */
 	if (!r && !change.was_plain)
 		r = cmq_check_access(change.before.log_uuid, err);
-	return r ? r : parts_look(t->w);
+	/* A path to the only log that hangs must delay this node before the others suspend. */
+	if (!r && change.before.log_count == 1)
+		(void)!leg_io_read(change.before.log);
+	return r;
 }
 
 /* ---- suspend ---- */
@@ -223,10 +178,6 @@ static int note_changing(struct work *w, struct cm_errmsg *err)
 		work_record_fill(w->mir, false, &rec);
 	rec.phase = RECORD_CHANGING;
 	rec.is_exclusive = change.is_exclusive;
-	if (w->is_sync && lacks_first_leg(w))
-		record_give_up(w->dm_uuid, w->mir->leg[0].uuid);
-	else if (!was_parked())
-		record_give_up(w->dm_uuid, NULL);
 	return record_write(&rec, err);
 }
 
@@ -247,11 +198,20 @@ static bool may_write_log(const struct cmq_status *s)
 				   strcmp(s->state, "idle") && strcmp(s->state, "refused"));
 }
 
+/* This node's last generation may be one that the leader has not seen. */
+static bool has_dropped_leg(void)
+{
+	struct leg_record witness;
+
+	return witness_file_read(CM_RUN_DIR, change.before.log_uuid, &witness) ||
+	       witness.states.live != leg_bit(witness.count) - 1;
+}
+
 /*
  * What only this node's cmirrord knows, for the leader.
  *
- * Core log. t0: it says that all is in sync; t1: a leg fails here, and what is written goes to the
- * other one; t2: all are suspended, and nobody knows of t1 but us.
+ * Core log. t0: it says that all is in sync; t1: a leg fails here, and may lose its cache; t2: all
+ * are suspended, and nobody knows of t1 but us.
  *
  * Log on disk. t0: the path to it hangs here, and cmirrord's last write with it; t1: the kernel is
  * answered all the same, and the mirror is suspended; t2: it gets another log, and somebody else
@@ -272,22 +232,10 @@ static void log_note(struct work *w)
 		r = cmq_status(change.before.log_uuid, &s, &ignored);
 	}
 	if (was_parked() ? !w->mir->has_log :
-	    !change.before.has_log && (r || !s.has_log || s.has_failed_leg || s.needs_reload))
+	    !change.before.has_log && (r || !s.has_log || s.needs_reload || has_dropped_leg()))
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_DOUBT);
 	else if (!r && may_write_log(&s))
 		(void)snprintf(w->note, sizeof(w->note), "%s", WORK_NOTE_HANGING);
-}
-
-/* Legs may have failed meanwhile. If it cannot run now, the monitor keeps trying. */
-static void undo_with_pin(const struct work *w, bool (*needs_table)(void))
-{
-	struct reload reload = { w->dm_uuid, PIN_WAIT_MS, needs_table, &change.t->cookie };
-	struct cm_errmsg ignored;
-
-	(void)log_rest(false, &ignored);
-	note_over(w);
-	if (reload_run(&reload, &ignored) && !record_reload_is_due(w->dm_uuid, NULL))
-		record_reload_set(w->dm_uuid, "");
 }
 
 static bool keeps_table(void)
@@ -295,28 +243,30 @@ static bool keeps_table(void)
 	return false;
 }
 
+/* Legs may have failed meanwhile. If it cannot run now, the monitor keeps trying. */
 static int undo(struct transaction *t, struct cm_errmsg *err)
 {
 	const struct work *w = t->w;
+	struct reload reload = { w->dm_uuid, PIN_WAIT_MS, keeps_table, &t->cookie };
 	struct cm_errmsg ignored;
 	struct cmq_status s;
-	bool with_reload = !change.was_plain &&
-			   (cmq_status(change.before.log_uuid, &s, &ignored) ||
-			    s.has_failed_leg || s.needs_reload);
 
-	if (change.before.legs.set.count && !was_parked()) {
-		undo_with_pin(w, with_reload ? NULL : keeps_table);
-		return 0;
-	}
-	if (was_parked() || lacks_first_leg(w) ||
-	    (with_reload && work_parts_first_fails(&change.before))) {
+	if (was_parked()) {
 		cm_err_set(err, "%s/%s %s", w->vg, w->lv, parked_text(w));
 		return -ENODEV;
 	}
+	if (change.was_plain) {
+		while (dmdev_resume(t->device.uuid, &t->cookie, &ignored))
+			(void)nanosleep(&(struct timespec){ .tv_sec = 1 }, NULL);
+		note_over(w);
+		return 0;
+	}
+	if (cmq_status(change.before.log_uuid, &s, &ignored) || s.has_failed_leg || s.needs_reload)
+		reload.needs_table = NULL;
 	(void)log_rest(false, &ignored);
-	refresh_resume(change.t->device.uuid, with_reload, &change.t->cookie);
 	note_over(w);
-	quiesce(change.before.log_uuid, false);
+	if (reload_run(&reload, &ignored) && !record_reload_is_due(w->dm_uuid, NULL))
+		record_reload_set(w->dm_uuid, "");
 	return 0;
 }
 
@@ -375,7 +325,7 @@ static int suspend(struct transaction *t, struct cm_errmsg *err)
 
 /* ---- what the metadata say ---- */
 
-static void record_renew(const struct mir *mir, const struct mir_live *live)
+static void record_renew(const struct mir *mir)
 {
 	struct cm_errmsg err;
 	struct record rec;
@@ -384,7 +334,6 @@ static void record_renew(const struct mir *mir, const struct mir_live *live)
 	rec.is_exclusive = change.is_exclusive;
 	rec.rollback = change.t->record.phase ? change.t->record.rollback : RECORD_ROLLBACK_NONE;
 	rec.phase = RECORD_ACTIVE;
-	rec.log_format = mir_live_log_format(live);
 	record_reload_set(mir->dm_uuid, NULL);
 	if (record_write(&rec, &err))
 		work_say("log %s", err.text);
@@ -404,7 +353,7 @@ static void tidy(struct act *act)
 	if (!mir->is_plain) {
 		work_read_policy_apply(mir);
 		mirror_table_tidy(&act->table, &act->cookie);
-		record_renew(mir, &act->table.live);
+		record_renew(mir);
 		quiesce(mir->log_uuid, false);
 		marks_notice_change(mir);
 	}
@@ -417,7 +366,7 @@ static void tidy(struct act *act)
 	/* Stock lvm's from now on, and so is the LV's lock, which this host keeps in `sh`. Last:
 	 * without the record no scan would find the former parts. */
 	if (mir->is_plain && !mir->is_store && data_device_is_layer(&act->table.device))
-		record_renew(mir, &act->table.live);
+		record_renew(mir);
 	else if (mir->is_plain)
 		record_remove(mir->dm_uuid);
 }
@@ -429,14 +378,10 @@ static int tables_resume(struct act *act, struct cm_errmsg *err)
 	int r;
 
 	act->allows_missing = act->mir->log_count > 1;
-	act->keeps_lost &= !act->allows_missing;
 	r = act_log_reshape(act, err);
 	if (r)
 		return r;
-	if (act->mir->has_log) {
-		act->allows_missing = true;
-		act->keeps_lost = false;
-	}
+	act->allows_missing = true;
 	r = act_reshape(act, change.client, err);
 	pin.missing = act_missing_legs(act);
 	pin.is_log_new = strcmp(change.before.log_uuid, act->mir->log_uuid) != 0;
@@ -456,16 +401,12 @@ static int tables_resume(struct act *act, struct cm_errmsg *err)
 
 static int resume(struct transaction *t, struct cm_errmsg *err)
 {
-	const struct work *w = t->w;
 	struct act *act = &change.act;
 	int r;
 
-	act_init(act, w->mir);
+	act_init(act, t->w->mir);
 	act->table.device = t->device;
 	act->cookie = t->cookie;
-	/* The leader of a repair may have died, and the next repair cannot start while we wait. */
-	act->keeps_lost = !t->seqno && w->mir->len_sect == change.before_sect &&
-			  !lacks_first_leg(w);
 	r = tables_resume(act, err);
 	t->cookie = act->cookie;
 	return r;

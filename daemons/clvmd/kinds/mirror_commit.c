@@ -30,6 +30,7 @@
 #include "lib/edit/mir_edit.h"
 #include "lib/format/snap_store.h"
 #include "lib/mirror/leg_source.h"
+#include "lib/mirror/mir_legs.h"
 
 #define PROOF_WAIT_S	10u	/* for a cmirrord that is being restarted, or a merge */
 
@@ -146,6 +147,10 @@ static int edit_check(const struct work *w, const char *text, struct cm_errmsg *
 {
 	int r = mir_any_from_text(text, w->vg, w->lv, &commit.next, err);
 
+	if (!r && given(w->older) && mir_has_core_log(commit.next)) {
+		cm_err_set(err, OLDER_CORE_LOG, w->older, w->vg, w->lv);
+		return -ENOTSUP;
+	}
 	if (!r)
 		r = commit_legs_check(&commit.legs, w, commit.next, err);
 	if (!r)
@@ -274,7 +279,7 @@ static int parked_look(struct work *w, struct cm_errmsg *err)
 		return -ENODEV;
 	}
 	(void)snprintf(commit.live.log_uuid, sizeof(commit.live.log_uuid), "%s", mir->log_uuid);
-	r = work_disks_check_first(w, err);
+	r = work_disks_check_lost(w, commit_repair_subs(w) & leg_bit(0), err);
 	if (!r)
 		r = check_members(w, &s, err);
 	if (r)
@@ -298,7 +303,7 @@ static int check_here(struct work *w, struct cm_errmsg *err)
 	if (r || (w->mir->is_plain && !commit.is_behind))
 		return r;
 	w->change.wants_sync &= !commit_legs_drops_stale(&commit.legs, w);
-	/* Without leg states, only the first leg has the regions that are out of sync. */
+	/* Without a record, only the first leg has the regions that are out of sync. */
 	w->change.wants_sync |= given(w->change.source) && !commit.legs.view.states.gen;
 	r = commit_legs_check(&commit.legs, w, NULL, err);
 	if (r || !w->change.wants_sync || commit.was_synced)
@@ -309,32 +314,14 @@ static int check_here(struct work *w, struct cm_errmsg *err)
 	return -EAGAIN;
 }
 
-/*
- * Nobody has asked for this repair. It may take out what no node can read, and nothing else: what
- * lvm misses here may be a path of this node. And the first leg only if the others have all that it
- * had: it is the one that new legs are copied from.
- */
-static int check_lost(const struct work *w, struct cm_errmsg *err)
+/* Nobody has asked for this repair, so it must not choose among the legs. */
+static int check_unasked(const struct work *w, struct cm_errmsg *err)
 {
-	const struct mir *mir = w->mir;
-	char missing[CVW_TEXT_BYTES];
-
-	if (!given(w->lost) || (w->change.drops_failed && commit.legs.has_states))
-		return 0;
-	work_parts_missing(mir, missing);
-	if (strcmp(missing, w->lost)) {
-		cm_err_set(err, "the nodes cannot read %s, and LVM cannot find the disks of %s",
-			   w->lost,
-			   *missing ? missing : "nothing");
-		return -EAGAIN;
-	}
-	if (commit.legs.has_states || w->was_whole || !mir->leg_count ||
-	    mir_sub_is_complete(&mir->leg[0]))
-		return 0;
-	cm_err_set(err,
-		   "%s/%s has lost its first leg, and the others may lack data: they were not in "
-		   "sync, or a node has died. If it does not come back: lvconvert --repair %s/%s",
-		   w->vg, w->lv, w->vg, w->lv);
+	if (commit.legs.has_states || !(commit_repair_subs(w) & leg_bit(0)))
+		return work_disks_check_lost(w, commit_repair_subs(w), err);
+	cm_err_set(err, "%s/%s has lost its first leg, and no record shows that another one is "
+		   "current. If it does not come back: lvconvert --repair %s/%s", w->vg, w->lv,
+		   w->vg, w->lv);
 	return -EUCLEAN;
 }
 
@@ -350,36 +337,15 @@ static int result_check(const struct work *w, struct cm_errmsg *err)
 	return work_disks_check(w, w->mir, has_new_extents, err);
 }
 
-/* Without leg states, nothing else notices that the legs which stay are of no use. */
-static bool relies_on_first(const struct work *w)
-{
-	const char *leaving = given(w->change.leave);
-
-	return leaving && strstr(leaving, "_mimage_") && !strstr(leaving, "_mlog") &&
-	       !w->change.wants_sync && !commit.legs.view.states.gen;
-}
-
-/* With nothing in sync no other leg would be read any more. */
-static int check_source(const struct work *w, struct cm_errmsg *err)
-{
-	if (!(w->change.has_new_legs || relies_on_first(w)) || w->change.is_repair ||
-	    !work_parts_first_fails(&commit.live))
-		return 0;
-	cm_err_set(err, "the first leg of %s/%s fails, and %s: lvconvert --repair %s/%s first",
-		   w->vg, w->lv, w->change.has_new_legs ? "it would be the source of the resync" :
-		   "a working leg would be removed", w->vg, w->lv);
-	return -EIO;
-}
-
 static int check(struct work *w, struct cm_errmsg *err)
 {
 	int r = check_here(w, err);
 
-	if (!r)
-		r = check_lost(w, err);
+	if (!r && w->change.is_unasked)
+		r = check_unasked(w, err);
 	if (!r && w->change.is_repair)
 		r = commit_repair_check(w, &commit.legs.view, err);
-	return r ? r : check_source(w, err);
+	return r;
 }
 
 int mirror_commit_check_member(struct work *w, struct cm_errmsg *err)
@@ -711,7 +677,7 @@ static int commit_go(struct work *w, bool *is_synced, struct cm_errmsg *err)
 		r = -EAGAIN;
 	}
 	if (!r && lv_change_keeps_metadata(&w->change) && !commit.is_behind)
-		work_rewrite_ranges(w, &commit.live, &before.oos);
+		work_rewrite_ranges(w, &commit.live);
 	if (!r)
 		r = logs_prepare(w, &before.oos, err);
 	if (!r)

@@ -49,14 +49,10 @@ static int legs_check(const struct mir *mir, struct cm_errmsg *err)
 
 static int start_check(struct work *w, struct cm_errmsg *err)
 {
-	struct record record;
 	int r = mirror_commit_ops.check(w, err);
 
 	if (r)
 		return r;
-	if (w->mir->has_log && (record_read(w->dm_uuid, &record) || record.log_format != 2))
-		return refuse(w, -ENOTSUP, "uses log format 1, and pvmove needs format 2: "
-			      "deactivate it on all nodes first", err);
 	/* That map would take each readahead that dm-mirror rejects for a failure of the store. */
 	if (dmdev_is_type(device_layer(w->dm_uuid, LOCAL_STORE_QUEUE_LAYER).uuid, "multipath"))
 		return refuse(w, -ENOTSUP, "runs without the kernel module: deactivate its origin "

@@ -36,12 +36,11 @@ static bool mirror_runs(const char *snapshot, struct mirror_table *table)
 	       !mirror_table_read(snapshot, table, &ignored) && table->live.is_ours;
 }
 
-static int record_publish(struct record *record, const struct mir_live *live, struct cm_errmsg *err)
+static int record_publish(struct record *record, struct cm_errmsg *err)
 {
 	int r;
 
 	record->phase = RECORD_ACTIVE;
-	record->log_format = mir_live_log_format(live);
 	r = record_write(record, err);
 	work_say("mirror 0 %s %s %s", record->vg, record->lv, record->dm_uuid);
 	return r;
@@ -87,11 +86,11 @@ static int mirror_try(const struct mir_snapshot *snapshot, const struct work *ac
 	memcpy(w.dm_uuid, record.dm_uuid, sizeof(w.dm_uuid));
 	act_init(&up.act, w.mir);
 	up.act.cookie = *cookie;
-	r = record_write(&record, err) ?: client_choose(&up.client, err) ?:
+	r = record_write(&record, err) ?: client_choose(w.mir, &up.client, err) ?:
 	    mirror_up_prepare(&up, &w, err) ?: mirror_up_start(&up, &w, err);
 	*cookie = up.act.cookie;
 	if (mirror_runs(w.dm_uuid, &table))	/* the monitor mends the rest */
-		return record_publish(&record, &table.live, err) ?: activation ? r : 0;
+		return record_publish(&record, err) ?: activation ? r : 0;
 	start_undo(&up);
 	if (activation && up.pin.refusal == LEG_REFUSAL_DIVERGED && !snapshot->is_marked_invalid)
 		return -ETOOMANYREFS;
@@ -156,7 +155,7 @@ static int mirror_up(const struct mir_snapshot *snapshot, const struct work *act
 	if (strcmp(record.lv, mir->lv_name) != 0)
 		r = mirror_rename(mir, cookie, err);
 	(void)snprintf(record.lv, sizeof(record.lv), "%s", mir->lv_name);
-	return r ? r : record_publish(&record, &table.live, err);
+	return r ? r : record_publish(&record, err);
 }
 
 int store_up(const struct mir_snapshot *snapshot, const struct work *activation, uint32_t *cookie,

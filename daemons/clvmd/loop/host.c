@@ -40,7 +40,7 @@ static void announce(struct host *h)
 		const struct mirror *m = &h->mirror[h->announced++];
 
 		if (*m->dm_uuid && m->is_mine)
-			host_mirror_announce(h, m, false);
+			host_mirror_announce(h, m);
 	}
 }
 
@@ -72,9 +72,6 @@ static void on_active(struct host *h, uint32_t from, const struct cvw_msg *msg)
 
 	if (from == clu_nodeid(h->clu))
 		return;
-	/* Its disk is back there, and may get writes that no other leg gets. */
-	if (msg->flags & CVW_F_RESUMED)
-		record_give_up(msg->dm_uuid, NULL);
 	m = is_on ? host_mirror_get(h, msg->vg, msg->lv, msg->dm_uuid)
 		  : host_mirror_find(h, msg->dm_uuid);
 	if (!m)
@@ -119,7 +116,6 @@ static void on_view(void *ctx, const struct clu_view *view)
 	h->is_hello_due = true;
 	h->announced = h->peer_count = 0;
 	h->refused[0] = '\0';
-	repair_view(h);
 	forget_departed(h);
 	part_view(h);
 	op_view(h);

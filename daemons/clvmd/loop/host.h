@@ -12,7 +12,7 @@
  *	host_sweep.c what a change has left that was cut short
  *	host_lock.c  locks of the whole cluster on one mirror
  *	host_alone.c a mirror taken down here while there is no quorum
- *	older_format.c members of release 0.4.0 that could use log format 1
+ *	older_format.c members of release 0.4.0 that would load no leg states
  *	host_monitor.c the monitor, and its jobs that need the cluster
  *	host_command.c commands that one node runs for another
  *	host_request.c requests that every node carries out on its own
@@ -84,8 +84,6 @@ struct change {
 	uint32_t freezer[HOST_NODES_MAX];	/* each of them if it has frozen for others, or 0 */
 	struct lv_change asked;		/* its texts are in @parsed */
 	char parsed[CTL_REQ_MAX];
-	char lost[CVW_TEXT_BYTES];	/* by all nodes, if asked.is_unasked */
-	bool was_whole;			/* and the others have all that they had */
 	char missing[4096];		/* disks that nodes do not see: "NODE UUID UUID;" */
 	char limits[DEVICE_LIMITS_BYTES];	/* of the devices on all nodes */
 	bool has_made;			/* new parts are there, or may be */
@@ -136,7 +134,7 @@ struct part {
 	uint64_t op;
 	uint32_t leader;
 	uint8_t verb;
-	bool is_on_all_nodes, is_reformat;
+	bool is_on_all_nodes, is_reformat, is_move;
 	bool is_undo_asked, was_skipped;
 	bool is_absent;		/* a change: the LV is not active here */
 	bool is_left;		/* nobody waits for its end, and nobody will say "end" */
@@ -169,19 +167,15 @@ struct mirror {			/* known in the cluster; free when it is nobody's */
 		uint64_t extents;
 	} node[HOST_NODES_MAX];
 	uint64_t extents;		/* of the record; 0 during a change */
-	uint32_t log_format;		/* likewise */
 	uint64_t retry_at_ms;		/* wanted here: try then; 0 = not wanted */
 	bool was_retry_told;
 	bool was_refresh_told;		/* that one of our own idea could not be done */
-	bool has_lost_part;		/* that was the reason, or why it was parked */
-	bool is_degraded;
 	uint64_t told_hash;		/* of the last reason why it was not repaired */
 	int64_t since_s;		/* known since then, by the epoch */
 	bool is_running;		/* here, and not suspended for a change */
 	bool is_parked;			/* suspended here, for want of a disk */
 	char note[CVW_TEXT_BYTES];	/* for status: the last thing that befell it here, or "" */
 	int64_t note_s;			/* when, since the epoch */
-	uint32_t synced_looks;	/* how often in a row all was in sync, until a part failed */
 };
 
 struct repair {			/* of this node: one at a time */
@@ -295,7 +289,7 @@ bool part_is_on(const struct host *h, const char *dm_uuid);
 /* ---- host_active.c ---- */
 /* Read the record of a mirror again; tells the others when something changed. */
 void host_mirror_update(struct host *h, const char *dm_uuid);
-void host_mirror_announce(struct host *h, const struct mirror *m, bool has_resumed);
+void host_mirror_announce(struct host *h, const struct mirror *m);
 void host_mirror_drop_if_unused(struct mirror *m);
 
 /* ---- host_scan.c ---- */
@@ -392,13 +386,6 @@ bool auto_is_over(const struct host *h, uint64_t op_id, const char *dm_uuid);
 /* ---- host_repair.c ---- */
 /* A job of the monitor: takes the lock, or repairs if it has it. False: not now. */
 bool repair_start(struct host *h, struct mirror *m, bool is_optional);
-/* It has another table here now: what was in sync before says nothing any more. The next
- * host_mirror_update() tells the others. */
-void repair_forget_level(struct host *h, const char *dm_uuid);
-/* The view is another one. */
-void repair_view(struct host *h);
-/* Was all in sync until something failed? */
-bool repair_was_whole(struct host *h, const char *dm_uuid);
 bool repair_is_on(const struct host *h, const char *dm_uuid);
 /* Is it a lock for a repair of this node? */
 bool repair_owned(struct host *h, const char *name, int result);

@@ -4,12 +4,12 @@
 
 #include "daemons/clvmd/loop/host_notice.h"
 
-void host_mirror_announce(struct host *h, const struct mirror *m, bool has_resumed)
+void host_mirror_announce(struct host *h, const struct mirror *m)
 {
 	struct cvw_msg msg = { .type = CVW_ACTIVE };
 	bool is_shared = m->is_mine && !m->is_exclusive;
 
-	msg.flags = (uint8_t)((is_shared ? CVW_F_ON : 0) | (has_resumed ? CVW_F_RESUMED : 0) |
+	msg.flags = (uint8_t)((is_shared ? CVW_F_ON : 0) |
 			      (m->is_mine && m->is_mine_all ? CVW_F_ALL : 0));
 	memcpy(msg.vg, m->vg, sizeof(msg.vg));
 	memcpy(msg.lv, m->lv, sizeof(msg.lv));
@@ -30,8 +30,7 @@ static void mirror_update(struct host *h, const char *dm_uuid)
 	struct mirror *m = host_mirror_find(h, dm_uuid);
 	struct record rec;
 	bool is_mine = false, was_mine = m && m->is_mine, was_all = m && m->is_mine_all;
-	bool is_renamed = false, was_running = m && m->is_running, has_resumed;
-	bool was_exclusive = m && m->is_exclusive;
+	bool is_renamed = false, was_exclusive = m && m->is_exclusive;
 	uint64_t old_extents = m ? m->extents : 0;
 
 	if (!record_read(dm_uuid, &rec)) {
@@ -51,9 +50,7 @@ static void mirror_update(struct host *h, const char *dm_uuid)
 	m->awaits_rollback = is_mine && rec.rollback;
 	m->is_running = is_mine && rec.phase != RECORD_CHANGING;
 	m->extents = m->is_running ? rec.extents : 0;
-	m->log_format = m->is_running ? rec.log_format : 0;
 	m->is_parked &= is_mine && !m->is_running;
-	has_resumed = m->is_running && !was_running;
 	m->is_mine_all = is_mine && rec.is_all;
 	if (is_mine) {
 		memcpy(m->log_uuid, rec.log_uuid, sizeof(m->log_uuid));
@@ -62,9 +59,9 @@ static void mirror_update(struct host *h, const char *dm_uuid)
 		m->is_declined = false;
 	}
 	if (h->has_view &&
-	    (is_mine != was_mine || m->is_mine_all != was_all || is_renamed || has_resumed ||
+	    (is_mine != was_mine || m->is_mine_all != was_all || is_renamed ||
 	     m->is_exclusive != was_exclusive))
-		host_mirror_announce(h, m, has_resumed);
+		host_mirror_announce(h, m);
 	else if (h->has_view && m->extents != old_extents)
 		notice_send_extents(h, m);
 	host_mirror_drop_if_unused(m);

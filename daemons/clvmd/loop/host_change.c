@@ -19,6 +19,7 @@
 #include <string.h>
 
 #include "daemons/clvmd/loop/host.h"
+#include "daemons/clvmd/loop/older_format.h"
 #include "lib/daemon/lg.h"
 
 #define SUSPEND_S 30u	/* the others wait for the slowest */
@@ -28,9 +29,9 @@
 /* The arguments of the commit worker for one change. */
 struct commit_args {
 	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
-	char provider[64], lost[CVW_TEXT_BYTES + 8], view[HOST_NODES_MAX * 12 + 8];
+	char provider[64], view[HOST_NODES_MAX * 12 + 8];
 	char missing[sizeof(((struct change *)0)->missing) + 16], limits[DEVICE_LIMITS_BYTES + 8];
-	char request[CTL_REQ_MAX + 8];
+	char request[CTL_REQ_MAX + 8], older[CVW_TEXT_BYTES];
 };
 
 static void on_line(void *ctx, char *line);
@@ -84,12 +85,11 @@ static int args_build(const struct change *c, struct commit_args *a, const char 
 		arg_build(a->lv, sizeof(a->lv), "lv", op->lv),
 		arg_build(a->uuid, sizeof(a->uuid), "dm_uuid", op->dm_uuid),
 		arg_build(a->provider, sizeof(a->provider), "provider", c->host->provider),
-		arg_build(a->lost, sizeof(a->lost), "lost", c->lost),
 		arg_build(a->missing, sizeof(a->missing), "missing", c->missing),
 		arg_build(a->limits, sizeof(a->limits), "limits", c->limits),
 		view_build(a->view, sizeof(a->view), op),
 		arg_build(a->request, sizeof(a->request), "change", ""),
-		c->was_whole ? "whole=1" : "whole=0",
+		arg_build(a->older, sizeof(a->older), "older", older_node_name(c->host) ?: ""),
 	};
 
 	_Static_assert(LV_SET_MAX * (sizeof(args) / sizeof(*args)) < CHILD_ARGS_MAX, "no room");
@@ -141,52 +141,6 @@ static bool arrive(struct host *h, struct op *op, enum op_state state)
 	return true;
 }
 
-/* "PARTS" or "PARTS (the other legs have all data)", of which that is cut off. */
-static bool lost_take(const struct op_node *node, char parts[CVW_TEXT_BYTES])
-{
-	char *whole;
-
-	memcpy(parts, node->text, CVW_TEXT_BYTES);
-	whole = strstr(parts, WORK_NOTE_WHOLE);
-	if (whole)
-		*whole = '\0';
-	return whole;
-}
-
-/*
- * What nobody has asked for is done only about parts that every node has lost: one that a single
- * node cannot read is that node's path, and the others' only copy, maybe.
- */
-static int lost_agree(struct host *h, struct op *op)
-{
-	const struct op_node *first = NULL;
-	struct change *c = op->change;
-	char parts[CVW_TEXT_BYTES];
-
-	c->was_whole = true;
-	for (uint32_t i = 0; i < op->node_count; i++) {
-		const struct op_node *node = &op->node[i];
-
-		if (!strcmp(node->text, WORK_NOTE_ABSENT))
-			continue;
-		c->was_whole &= lost_take(node, first ? parts : c->lost);
-		if (!first)
-			first = node;
-		if (first == node || !strcmp(parts, c->lost))
-			continue;
-		(void)snprintf(c->text, sizeof(c->text),
-			       "%.99s has lost %.99s, and %.99s %.99s: a leg or log is removed "
-			       "only when all nodes have lost it",
-			       clu_node_name(h->clu, first->nodeid), *c->lost ? c->lost : "nothing",
-			       clu_node_name(h->clu, node->nodeid), *parts ? parts : "nothing");
-		return -EAGAIN;
-	}
-	if (*c->lost || c->asked.drops_failed)	/* a failed leg may still be readable */
-		return 0;
-	(void)snprintf(c->text, sizeof(c->text), "every node can read its legs and log");
-	return -EAGAIN;
-}
-
 /* For a repair also the nodes that miss none. */
 static void missing_collect(struct host *h, struct op *op)
 {
@@ -213,10 +167,7 @@ void change_try(struct host *h, struct op *op)
 	c->host = h;
 	if (!arrive(h, op, OP_TRY) && c->first->is_aborted)
 		return;
-	if (c->asked.is_unasked && !c->code)
-		c->code = lost_agree(h, op);
-	else
-		missing_collect(h, op);
+	missing_collect(h, op);
 	if (!c->code && c->next) {
 		set_continue(c->next);
 	} else if (c->code || worker_start(c->first)) {

@@ -300,7 +300,7 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 	ask.is_quiet = ask.is_sole = is_set(req, "sole");
 	ask.is_autostart = is_set(req, "autostart");
 	if (!r && verb == CVW_CHANGE) {
-		ask.flags = CVW_F_ALL | (is_set(req, "firstlost") ? CVW_F_FIRST_LOST : 0);
+		ask.flags = CVW_F_ALL;
 		ask.change = change_read(req, &err);
 		r = ask.change ? 0 : -EINVAL;
 		if (!r && ask.change->asked.is_unasked) {
@@ -354,8 +354,6 @@ static void put_mirror(struct host *h, struct ctl_conn *conn, const struct mirro
 	ctl_put(conn, "parked", "%d", m->is_parked);
 	if (m->awaits_rollback)
 		ctl_put(conn, "rollback", "1");
-	if (m->log_format)
-		ctl_put(conn, "log_format", "%u", m->log_format);
 	if (m->is_mine && record_reload_is_due(m->dm_uuid, &stuck) && *stuck.text)
 		ctl_put(conn, "note", "%lld %s", (long long)time(NULL), stuck.text);
 	else if (*m->note)

@@ -37,9 +37,8 @@ static void refresh_ended(struct host *h, const struct op *op, int code, const c
 	if (!m)
 		return;
 	m->was_refresh_told = code;
-	m->has_lost_part |= code == WORK_E_LOST || code == -ETIMEDOUT;
 	if (!code)
-		m->told_hash = m->has_lost_part = false;
+		m->told_hash = 0;
 }
 
 static bool refresh_start(struct host *h, struct mirror *m, bool is_optional)
@@ -115,14 +114,8 @@ static void job_start(struct host *h, const char *name, bool option, const char 
 
 static void mirror_line(struct host *h, const char *word, bool flag, const char *dm_uuid)
 {
-	struct mirror *m = host_mirror_find(h, dm_uuid);
-
 	if (!strcmp(word, MONITOR_LINE_RECORD))
 		host_mirror_update(h, dm_uuid);
-	else if (m && m->is_mine && !strcmp(word, MONITOR_LINE_LEVEL))
-		m->synced_looks = flag ? m->synced_looks + 1 : 0;
-	else if (m && !strcmp(word, MONITOR_LINE_DEGRADED))
-		m->is_degraded = flag;
 	else
 		job_start(h, word, flag, dm_uuid);
 }
@@ -136,16 +129,6 @@ static void cmirrord_seen(struct host *h, bool is_up)
 	h->was_cmirrord_up |= is_up;
 }
 
-/* These are repeated while all is well. */
-static bool is_news(const char *word, const char *rest)
-{
-	if (!strcmp(word, MONITOR_LINE_LEVEL))
-		return *rest != '1';
-	if (!strcmp(word, MONITOR_LINE_DEGRADED))
-		return *rest == '1';
-	return strcmp(word, "format") != 0;
-}
-
 static void on_line(void *ctx, char *line)
 {
 	const char *word = strsep(&line, " ");
@@ -154,8 +137,7 @@ static void on_line(void *ctx, char *line)
 	h->monitor_silent_ticks = 0;
 	if (!line)
 		return;
-	if (is_news(word, line))
-		survey_outdate(h);
+	survey_outdate(h);
 	if (!strcmp(word, "alarm") || !strcmp(word, "done"))
 		lg_err("%s", line);
 	else if (!strcmp(word, "log"))

@@ -106,8 +106,7 @@ static int worker_start(struct host *h, struct part *part, const struct cvw_msg 
 		mode_arg(msg), kind, action,
 		msg->flags & CVW_F_AUTO ? "auto=1" : "auto=0",
 		msg->flags & CVW_F_ALL ? "all=1" : "all=0",
-		msg->flags & CVW_F_SYNC ? "sync=1" : "sync=0",	/* or CVW_F_FIRST_LOST */
-		repair_was_whole(h, msg->dm_uuid) ? "whole=1" : "whole=0", NULL,
+		msg->flags & CVW_F_SYNC ? "sync=1" : "sync=0", NULL,
 	};
 
 	(void)sscanf(msg->text, "%31s %447[^\n]", kind + strlen(kind), action + strlen(action));
@@ -152,7 +151,8 @@ static void part_begin(struct host *h, uint32_t from, const struct cvw_msg *msg)
 	}
 	*part = (struct part){ .state = PART_PREPARING, .host = h, .op = msg->op, .leader = from,
 			       .verb = msg->verb, .is_on_all_nodes = !msg->target,
-			       .is_reformat = msg->flags & CVW_F_REFORMAT };
+			       .is_reformat = msg->flags & CVW_F_REFORMAT,
+			       .is_move = !strncmp(msg->text, "move ", 5) };
 	memcpy(part->dm_uuid, msg->dm_uuid, sizeof(part->dm_uuid));
 	memcpy(part->vg, msg->vg, sizeof(part->vg));
 	memcpy(part->lv, msg->lv, sizeof(part->lv));
@@ -272,15 +272,6 @@ void part_view(struct host *h)
 	}
 }
 
-/* Another table runs here now. */
-static bool is_renewed(const struct part *part, const char *text)
-{
-	if (part->verb == CVW_CHANGE)
-		return part->is_resuming;
-	return part->verb != CVW_REFRESH ||
-	       !strncmp(text, WORK_NOTE_RELOAD, strlen(WORK_NOTE_RELOAD));
-}
-
 static void on_result(struct part *part, const char *stage, int code, const char *text)
 {
 	struct host *h = part->host;
@@ -307,8 +298,6 @@ static void on_result(struct part *part, const char *stage, int code, const char
 		answer(h, part->op, CVW_READY, code, text);
 	} else if (!strcmp(stage, "done")) {
 		part->state = code ? PART_ENDING : PART_DONE;
-		if (is_renewed(part, text))
-			repair_forget_level(h, part->dm_uuid);
 		host_mirror_update(h, part->dm_uuid);
 		answer(h, part->op, CVW_DONE, code, text);
 		if (!code && !part->is_undo_asked && part->is_left)

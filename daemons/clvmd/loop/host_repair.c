@@ -20,7 +20,6 @@
 /* Likewise when it is ours: a dying disk may take as long as a refresh may last to refuse again. */
 #define MINE_MS		(LOCK_MS + HOST_TIMEOUT_S * 1000u)
 #define RUN_MS		900000u	/* the worker has time-outs, but some waits nothing ends */
-#define WHOLE_LOOKS	2u	/* one may have been under way when the mirror was changed */
 
 static void repair_end(struct host *h)
 {
@@ -144,35 +143,4 @@ void repair_tick(struct host *h, uint64_t now_ms)
 		child_forget(&repair->child);
 	}
 	repair_end(h);
-}
-
-/* ---- was all in sync? ---- */
-
-/* Who has left may have written to the first leg alone, and nobody else knows. */
-void repair_view(struct host *h)
-{
-	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++) {
-		struct mirror *m = &h->mirror[i];
-
-		for (uint32_t n = 0; *m->dm_uuid && n < m->node_count; n++)
-			if (!host_in_view(h, m->node[n].nodeid))
-				m->synced_looks = 0;
-	}
-}
-
-void repair_forget_level(struct host *h, const char *dm_uuid)
-{
-	struct mirror *m = host_mirror_find(h, dm_uuid);
-
-	if (!m)
-		return;
-	m->synced_looks = 0;
-	m->is_running = false;
-}
-
-bool repair_was_whole(struct host *h, const char *dm_uuid)
-{
-	const struct mirror *m = host_mirror_find(h, dm_uuid);
-
-	return m && m->synced_looks >= WHOLE_LOOKS;
 }

@@ -18,7 +18,7 @@ static void scan_parked(struct host *h, const char *dm_uuid)
 	if (!m || !m->is_mine)
 		return;
 	monitor_tell(h, MONITOR_ORDER_PARKED, !m->is_parked, dm_uuid);
-	m->is_parked = m->has_lost_part = true;
+	m->is_parked = true;
 }
 
 /* Asked for again and again: the same reason is told once. */

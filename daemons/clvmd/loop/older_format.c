@@ -5,29 +5,22 @@
 #include <stdio.h>
 #include <string.h>
 
-enum agreement {
-	NEEDS_NOTHING,	/* the log has format 2 already, or only this node loads a table */
-	NEEDS_CONSENT,	/* the older members choose a format */
-	NEEDS_UPGRADE,	/* they would keep the format 1 of the running table */
-};
+const char *older_node_name(const struct host *h)
+{
+	for (const struct peer *peer = h->peer; peer < h->peer + h->peer_count; peer++)
+		if (strcmp(peer->format_offer, FORMAT_OFFER) != 0)
+			return clu_node_name(h->clu, peer->nodeid);
+	return NULL;
+}
 
 /* A change of an LV without a disk log may add a single one, which only its leader knows. */
-static enum agreement agreement_of(const struct part *part)
+static bool needs_consent(const struct part *part, const struct record *record)
 {
 	const struct mirror *m = host_mirror_find(part->host, part->dm_uuid);
-	struct record record;
 
-	if (part->was_skipped || part->is_absent || !part->is_on_all_nodes)
-		return NEEDS_NOTHING;
-	if (record_read(part->dm_uuid, &record))
-		record = (struct record){ .log_count = 0 };
-	if (part->verb == CVW_ACTIVATE && record.log_count == 1 && !(m && m->node_count))
-		return NEEDS_CONSENT;
-	if (part->verb != CVW_CHANGE)
-		return NEEDS_NOTHING;
-	if (part->is_reformat || !record.log_format)
-		return NEEDS_CONSENT;
-	return record.log_format == 1 ? NEEDS_UPGRADE : NEEDS_NOTHING;
+	if (part->verb == CVW_ACTIVATE)
+		return part->is_on_all_nodes && record->log_count == 1 && !(m && m->node_count);
+	return part->verb == CVW_CHANGE && (part->is_reformat || !record->log_count);
 }
 
 /* Returns NULL for a consent. An offer is "FORMAT CONFIGURED_NODES REASON". */
@@ -43,15 +36,21 @@ static const char *objection_of(const char *offer)
 
 bool older_format_allows(const struct part *part, struct cm_errmsg *err)
 {
-	enum agreement agreement = agreement_of(part);
 	const struct host *h = part->host;
+	struct record record;
 
-	for (uint32_t i = 0; agreement != NEEDS_NOTHING && i < h->peer_count; i++) {
+	if (part->was_skipped || part->is_absent || !older_node_name(h))
+		return true;
+	if (record_read(part->dm_uuid, &record))
+		record = (struct record){ .log_count = 0 };
+	if (!record.log_count && (part->verb == CVW_ACTIVATE ? *record.log_uuid : part->is_move)) {
+		cm_err_set(err, OLDER_CORE_LOG, older_node_name(h), part->vg, part->lv);
+		return false;
+	}
+	for (uint32_t i = 0; needs_consent(part, &record) && i < h->peer_count; i++) {
 		const struct peer *peer = &h->peer[i];
 		const char *reason = objection_of(peer->format_offer);
 
-		if (agreement == NEEDS_UPGRADE && strcmp(peer->format_offer, FORMAT_OFFER) != 0)
-			reason = "the mirror is active with it";
 		if (!reason)
 			continue;
 		cm_err_set(err, "%s runs release 0.4.0, and could use log format 1 for %s/%s (%s): "

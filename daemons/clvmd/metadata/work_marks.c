@@ -3,7 +3,8 @@
  * work_marks.c - updates the marks of one VG. Everything that can hang on a disk or another node is
  * tried without the VG lock first. The first node to get the lock does the work.
  * With force=, it marks the absent legs of all inactive mirrors. With lv=, that LV awaits its
- * activation, so a returned PV is restored early, and the result says why it was not.
+ * activation, so a returned PV is restored early, and the result says why it was not. With alone=,
+ * a core log awaits its marks.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -18,7 +19,6 @@
 #include "lib/device/pv_binding.h"
 #include "lib/device/pv_mark.h"
 #include "lib/edit/marks_edit.h"
-#include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/metadata/transaction.h"
 #include "lib/mirror/rollback.h"
@@ -112,17 +112,20 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 	return r;
 }
 
+/* This leaves out the devices on a suspended mirror, which may be waiting for its marks. */
+static int text_read(const char *vg, char **text, struct cm_errmsg *err)
+{
+	return vg_devices_scan(vg, &(struct vg_devices){ .options = NULL }, text, NULL, err);
+}
+
 static int plan_read(struct work *w, bool may_hide, struct stale_plan *plan, struct cm_errmsg *err)
 {
 	struct vgtext_pvs *pvs = NULL;
 	char *text = NULL;
-	int r = record_dir_create(err);
+	int r;
 
-	if (!r)
-		r = lvm_cmd_vg_text_unlocked(RECORD_DIR, w->vg, WORK_TEXT_WAIT_S, &text, err);
 	lvm_here_disks("");	/* an earlier step may have hidden a PV */
-	if (!r)
-		r = vg_devices_check(w->vg, false, &text, err);
+	r = text_read(w->vg, &text, err);
 	if (!r)
 		r = vgtext_pvs_from_text(text, w->vg, &pvs, err);
 	stale_plan_free(plan);
@@ -174,12 +177,8 @@ static const struct stale_step *batch_run(const char *vg, const struct stale_ste
 static int hidden_step_run(const char *vg, const struct stale_step *step, struct cm_errmsg *err)
 {
 	char *text = NULL, *edited = NULL;
-	int r = work_vg_check(err);
+	int r = work_vg_check(err) ?: text_read(vg, &text, err);
 
-	if (!r)
-		r = lvm_cmd_vg_text_unlocked(RECORD_DIR, vg, WORK_TEXT_WAIT_S, &text, err);
-	if (!r)
-		r = vg_devices_check(vg, false, &text, err);
 	lvm_here_disks(step->devices);
 	if (!r)
 		r = marks_edit(text, vg, step, step->next, &edited, err);
@@ -228,10 +227,11 @@ static int plan_run(struct work *w, bool may_hide, struct stale_plan *plan, stru
 
 static int marks_commit(struct work *w, struct stale_plan *plan, struct cm_errmsg *err)
 {
-	int r = commit_check_try(w->vg, w->pvs, COMMIT_ANY_NODE, err);
+	unsigned int flags = COMMIT_ANY_NODE | (w->is_alone ? COMMIT_HERE : 0);
+	int r = commit_check_try(w->vg, w->pvs, flags, err);
 
 	if (!r && plan->lock_args)
-		r = work_vg_hold(w, plan->lock_args, COMMIT_ANY_NODE, err);
+		r = work_vg_hold(w, plan->lock_args, flags, err);
 	if (r)
 		return r;
 	r = plan_run(w, true, plan, err);

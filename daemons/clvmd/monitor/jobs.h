@@ -41,7 +41,8 @@ job_fn job_extend;						/* jobs_extend.c */
 job_fn job_unmount, job_prune, job_relock;			/* jobs_snapshots.c */
 job_fn job_local_stores, job_held_store, job_find_store, job_end_merge;
 job_fn job_queue_limits;					/* jobs_limits.c */
-job_fn job_guards, job_drop_move;					/* jobs_guards.c */
+job_fn job_guards;							/* jobs_guards.c */
+job_fn job_answer;							/* jobs_answer.c */
 job_fn job_holds;						/* holds.c */
 job_fn job_hide_pvs, job_hide_luns, job_write_probe;		/* jobs_hiding.c */
 job_fn job_plain_lvm;						/* jobs_plain_lvm.c */

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "base/sysfs.h"
-#include "daemons/clvmd/metadata/failed_move.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "lib/activate/guard.h"
 #include "lib/daemon/alarm.h"
@@ -77,13 +76,6 @@ static void pv_review(void *ctx, dev_t dev)
 	review->is_hung |= pv->sum.is_hung && has_io_in_flight(review->sub);
 }
 
-/* Without leg states, only the destination of a move can be given up. That is the last leg. */
-static uint32_t sub_deadline_s(const struct model_lv *lv, uint32_t index, uint32_t deadline_s)
-{
-	return lv->has_leg_states || (lv_runs_core_move(lv) && lv->images >> index == 1) ?
-		deadline_s : 0;
-}
-
 /* A mask of the sub-LVs to swap. That would wait for I/O that hangs, so those go into @hung. */
 static uint32_t subs_outdated(const struct model_lv *lv, uint32_t deadline_s, uint32_t *hung)
 {
@@ -91,7 +83,7 @@ static uint32_t subs_outdated(const struct model_lv *lv, uint32_t deadline_s, ui
 
 	for (uint32_t i = 0; i < MODEL_SUBS_MAX; i++) {
 		struct sub_review review = { .vg = lv->vg, .sub = lv->sub[i],
-					     .deadline_s = sub_deadline_s(lv, i, deadline_s) };
+					     .deadline_s = deadline_s };
 		struct mir_dev sub = { major(review.sub), minor(review.sub) };
 
 		if (review.sub)
@@ -105,6 +97,7 @@ static int guards_set(struct job_run *run, uint32_t deadline_s, uint32_t *hung,
 		      struct cm_errmsg *err)
 {
 	const struct model_lv *lv = run->lv;
+	const struct guard_wish wish = { deadline_s, is_pv, lv->vg, map_of };
 	uint32_t outdated = subs_outdated(lv, deadline_s, hung);
 	int r, fd;
 
@@ -118,31 +111,10 @@ static int guards_set(struct job_run *run, uint32_t deadline_s, uint32_t *hung,
 		return -EAGAIN;
 	r = record_is_changing(&lv->record) || record_generation(lv->dm_uuid) != lv->generation ?
 		-EAGAIN : work_protect(err);
-	for (uint32_t i = 0; !r && i < MODEL_SUBS_MAX; i++) {
-		struct guard_wish wish = { sub_deadline_s(lv, i, deadline_s), is_pv, lv->vg,
-					   map_of };
-
+	for (uint32_t i = 0; !r && i < MODEL_SUBS_MAX; i++)
 		if (outdated & 1U << i)
 			r = guard_table_set(lv->sub[i], &wish, &run->cookie, err);
-	}
 	(void)close(fd);	/* before the wait for udev */
-	return r;
-}
-
-int job_drop_move(struct job_run *run)
-{
-	const struct record *record = &run->lv->record;
-	struct work w = { .verb = "drop-move" };
-	struct cm_errmsg err;
-	int r;
-
-	(void)snprintf(w.vg, sizeof(w.vg), "%s", record->vg);
-	(void)snprintf(w.lv, sizeof(w.lv), "%s", record->lv);
-	(void)snprintf(w.dm_uuid, sizeof(w.dm_uuid), "%s", run->lv->dm_uuid);
-	r = failed_move_drop(&w, &err);
-	if (r)
-		cm_err_set(&run->note, "cannot give up the hung destination of %s/%s yet: %s", w.vg,
-			   w.lv, err.text);
 	return r;
 }
 
@@ -157,12 +129,6 @@ static const char *obstacle_of(const struct model_lv *lv)
 	return NULL;
 }
 
-/* A linear LV is a mirror of two legs while it moves. */
-static bool lacks_leg_states(const struct model_lv *lv)
-{
-	return lv->images && !lv->has_leg_states && !(lv_runs_core_move(lv) && lv->images <= 3);
-}
-
 int job_guards(struct job_run *run)
 {
 	const struct model_lv *lv = run->lv;
@@ -174,8 +140,6 @@ int job_guards(struct job_run *run)
 
 	if (r == -EAGAIN)
 		return r;
-	if (!r && !obstacle && lv->vg->deadline_s && lacks_leg_states(lv))
-		obstacle = "it has a core log";
 	if (!r && !obstacle && hung && lv->vg->deadline_s)
 		obstacle = "it cannot be set on a PV until the I/O that hangs there has ended";
 	if (!r && !obstacle) {
@@ -186,7 +150,6 @@ int job_guards(struct job_run *run)
 		       obstacle ?: err.text);
 	(void)alarm_raise(ALARM_NO_DEADLINE, lv->dm_uuid, lv->record.vg, lv->record.lv, text,
 			  hung ? "use cmirrorctl leg offline, or make the array's paths fail" :
-				 "load the module of this release; for a core log, run "
-				 "lvconvert --mirrorlog mirrored");
+				 "load the module of this release");
 	return r;
 }

@@ -12,11 +12,8 @@
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "lib/activate/activate.h"
 #include "lib/activate/guard.h"
-#include "lib/daemon/ctl.h"
 #include "lib/device/queue_limits.h"
 #include "lib/mirror/extent_map.h"
-
-#define REFRESH_S 120
 
 static void cache_note(void *has_cache, dev_t pv)
 {
@@ -71,7 +68,7 @@ static int caches_update(const struct model_lv *lv, uint32_t *cookie, struct cm_
 	return r;
 }
 
-static int devices_update(struct job_run *run)
+int job_queue_limits(struct job_run *run)
 {
 	const struct model_lv *lv = run->lv;
 	const struct record *record = &lv->record;
@@ -88,7 +85,7 @@ static int devices_update(struct job_run *run)
 	r = work_protect(&err);
 	if (!r && lacks_cache)
 		r = caches_update(lv, &run->cookie, &err);
-	if (lacks_cache && lv->images && lv->has_leg_states && !queue_has_cache(lv->data_dev))
+	if (lacks_cache && lv->images && !queue_has_cache(lv->data_dev))
 		record_reload_request(record->dm_uuid);
 	if (!r)
 		r = stack_limits_update(record->dm_uuid, &run->cookie, &err);
@@ -97,28 +94,4 @@ static int devices_update(struct job_run *run)
 		cm_err_set(&run->note, "cannot update the queue limits of %s/%s, retrying: %s",
 			   record->vg, record->lv, err.text);
 	return r;
-}
-
-/* Without leg states, only a refresh replaces a mirror's table. */
-static bool needs_refresh(const struct model_lv *lv)
-{
-	if (!lv->vg->cache_gains || lv->has_leg_states || queue_has_cache(lv->data_dev))
-		return false;
-	for_each_leg(nr, lv->images)
-		if (queue_has_cache(lv->sub[nr]))
-			return true;
-	return false;
-}
-
-int job_queue_limits(struct job_run *run)
-{
-	const struct record *record = &run->lv->record;
-	int r = devices_update(run);
-	char request[CTL_REQ_MAX];
-
-	if (r || !needs_refresh(run->lv))
-		return r;
-	(void)snprintf(request, sizeof(request), "refresh scope=local vg=%s lv=%s", record->vg,
-		       record->lv);
-	return ctl_client_call(CLVMD_SOCKET, request, REFRESH_S, NULL, NULL, &run->note);
 }

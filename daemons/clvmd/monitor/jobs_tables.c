@@ -41,9 +41,8 @@ static int table_judge(const struct model_lv *lv, bool *is_outdated, struct cm_e
 	if (mirror_table_read(lv->dm_uuid, &table, err) ||
 	    data_device_lv_info(table.device.uuid, &info, err) || info.is_suspended)
 		return -EBUSY;
-	*is_outdated = table.live.legs.set.count &&
-		       (reload_check_errors(&table) ||
-			(report.status.is_cut_off && table.live.client == MIR_CLIENT_STOCK));
+	*is_outdated = reload_check_errors(&table) ||
+		       (report.status.is_cut_off && table.live.client == MIR_CLIENT_STOCK);
 	return 0;
 }
 
@@ -65,8 +64,6 @@ static enum table_errors errors_read(const struct model_lv *lv)
 
 	dmdev_leg_errors(lv->data_dev == lv->dev ? lv->dm_uuid : data_device_of(lv->dm_uuid).uuid,
 			 &read_errors, &write_errors);
-	if (write_errors && lv->record.log_format != 2)	/* with leg states, the leg fails */
-		return ERRORS_WRITE;
 	if (!read_errors)
 		return ERRORS_NONE;
 	target_status_by_uuid(lv->dm_uuid, &status);

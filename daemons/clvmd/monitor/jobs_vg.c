@@ -16,6 +16,7 @@
 #include "daemons/clvmd/metadata/suspect_snapshots.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/survey/inventory.h"
+#include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/pin.h"
 #include "lib/activate/first_scan.h"
@@ -52,7 +53,7 @@ static void gone_verify(const struct job_run *run)
 
 	dm_list_iterate_items(lv, &run->model->lvs)
 		if (lv->vg == run->vg && lv_is_active(lv) &&
-		    mirror_is_running(lv->dm_uuid, &live) && !work_parts_first_fails(&live))
+		    mirror_is_running(lv->dm_uuid, &live) && !leg_io_read(live.leg[0]))
 			(void)mirror_verify(lv, NULL, NOT_IN_VG);
 }
 

@@ -21,7 +21,7 @@
 
 #define POLL_MS		2000U
 #define ALL_LOGS_MS	30000U
-#define OVERLAP_MS	5000U	/* clvmd counts several polls before it takes a mirror for synced */
+#define OVERLAP_MS	5000U
 #define WATCH_MS	600000U
 #define RETRY_GAP_MS	2000U
 #define OUTAGE_GAP_MS	30000U
@@ -79,21 +79,18 @@ static void cmirrord_forget(struct observer *observer)
 	cmirrord_announce(observer, NULL);
 }
 
+/* Buffered: a write for each mirror would wake clvmd as often. */
+static void news_tell(void)
+{
+	(void)puts(MONITOR_LINE_NEWS " 1");
+}
+
 static void on_wish(void *ctx, const char *uuid)
 {
 	struct model_lv *lv = model_lv_by_log(((struct observer *)ctx)->model, uuid);
 
 	if (lv)
 		lv->log.wants_refresh = true;
-}
-
-/* Buffered: a write for each mirror would wake clvmd as often. */
-static void on_level(void *ctx, const char *uuid, bool is_synced)
-{
-	const struct model_lv *lv = model_lv_by_log(((struct observer *)ctx)->model, uuid);
-
-	if (lv)
-		printf(MONITOR_LINE_LEVEL " %d %s\n", is_synced, lv->dm_uuid);
 }
 
 static void on_log(void *ctx, const char *uuid, const struct cmq_status *status)
@@ -105,14 +102,14 @@ static void on_log(void *ctx, const char *uuid, const struct cmq_status *status)
 	lv->log.is_active = !strcasecmp(status->state, "active");
 	lv->log.is_copied = status->region_count && status->in_sync_count == status->region_count;
 	lv->log.is_synced = lv->log.is_copied && !status->unproven_count;
-	lv->log.has_failed_leg = status->has_failed_leg;
-	lv->log.has_failed_leg_anywhere = status->has_failed_leg_anywhere;
+	if (!lv->log.is_synced)
+		news_tell();
 	lv->log.rank = rank_among(status->log_member, status->log_member_count, status->nodeid);
 }
 
 static void logs_receive(struct observer *observer)
 {
-	const struct cmq_watch watch = { on_wish, on_level, on_log, observer };
+	const struct cmq_watch watch = { on_wish, on_log, observer };
 	struct model *model = observer->model;
 	struct cmq_status status;
 	struct model_lv *lv;
@@ -136,13 +133,19 @@ static void logs_receive(struct observer *observer)
 static void on_legs(void *ctx, const char *uuid, const struct legs_report *report)
 {
 	const struct observer *observer = ctx;
-	struct model_lv *lv = model_lv_by_log(observer->model, uuid);
+	const struct cml_legs_status *status = &report->status;
+	struct model_lv *lv = model_lv_find(observer->model, uuid);	/* that of a core log */
 
+	if (lv)
+		lv->question = (struct lv_question){ status->marks_ask, observer->logs_asked_ms,
+						     status->states.gen, status->set };
+	lv = model_lv_by_log(observer->model, uuid);
 	if (!lv)
 		return;
 	lv->legs = report->status;
 	lv->legs_ms = observer->logs_asked_ms;
-	printf(MONITOR_LINE_DEGRADED " %d %s\n", legs_awaited(lv) != 0, lv->dm_uuid);
+	if (legs_awaited(lv))
+		news_tell();
 }
 
 static void legs_receive(struct observer *observer)
@@ -161,6 +164,8 @@ static void legs_receive(struct observer *observer)
 		return;
 	observer->asks_all_legs = false;
 	dm_list_iterate_items(lv, &observer->model->lvs) {
+		if (!observer->news_since_ms && lv->question.seen_ms != observer->logs_asked_ms)
+			lv->question.ask = 0;
 		if (observer->news_since_ms && observer->model->has_cmirrord)
 			lv->legs_ms = observer->logs_asked_ms;
 		else if (lv->legs_ms != observer->logs_asked_ms)

@@ -175,7 +175,6 @@ static void tables_read(struct model_lv *lv)
 	    !live.is_ours)
 		return;
 	lv->uses_module = live.client == MIR_CLIENT_MODULE;
-	lv->has_leg_states = live.legs.set.count;
 	lv->images = leg_bit(live.leg_count) - 1;
 	for (uint32_t i = 0; i < live.entry_count; i++)
 		if (!live.write_only[live.entry_leg[i]].major)

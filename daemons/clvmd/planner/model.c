@@ -46,6 +46,7 @@ struct model_vg *model_vg_get(struct model *model, const char *name)
 		.search = JOB_OF(vg, JOB_SEARCH), .metadata = JOB_OF(vg, JOB_METADATA),
 		.marks = JOB_OF(vg, JOB_MARKS), .witness = JOB_OF(vg, JOB_WITNESS),
 		.finish = JOB_OF(vg, JOB_FINISH), .autostart = JOB_OF(vg, JOB_AUTOSTART),
+		.answer = JOB_OF(vg, JOB_ANSWER),
 	};
 	(void)snprintf(vg->name, sizeof(vg->name), "%s", name);
 	dm_list_init(&vg->pvs);
@@ -98,7 +99,6 @@ struct model_lv *model_lv_get(struct model *model, struct model_vg *vg, const ch
 		.extend = JOB_OF(lv, JOB_EXTEND), .unmount = JOB_OF(lv, JOB_UNMOUNT),
 		.prune = JOB_OF(lv, JOB_PRUNE), .relock = JOB_OF(lv, JOB_RELOCK),
 		.queue_limits = JOB_OF(lv, JOB_QUEUE_LIMITS), .guards = JOB_OF(lv, JOB_GUARDS),
-		.drop_move = JOB_OF(lv, JOB_DROP_MOVE),
 		.held_store = JOB_OF(lv, JOB_HELD_STORE), .end_merge = JOB_OF(lv, JOB_END_MERGE),
 		.find_store = JOB_OF(lv, JOB_FIND_STORE), .compare = JOB_OF(lv, JOB_COMPARE),
 		.heal = JOB_OF(lv, JOB_HEAL), .end_heal = JOB_OF(lv, JOB_END_HEAL),

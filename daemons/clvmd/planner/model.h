@@ -37,13 +37,13 @@ struct model_vg {
 		uint32_t lv_count;
 		uint32_t stale_rank;	/* the least rank of a log with a stale leg */
 		bool is_used, has_origin, has_stale, has_inactive_mirror;
-		uint64_t tables, leg_states, lost_legs;	/* hashes */
+		uint64_t tables, leg_states, lost_legs, questions;	/* hashes */
 	} sum;
 	uint64_t stamps, stamps_ms;	/* a hash of the PVs' metadata, and when it changed */
 	uint64_t commit_ms;		/* when a probe last found another text on its PV */
 	uint64_t last_stop, last_unsynced_stop;	/* values of model->stops */
 	uint64_t read_stop;		/* last_stop when the metadata job began */
-	struct job search, metadata, marks, finish, witness, autostart;
+	struct job search, metadata, marks, answer, finish, witness, autostart;
 	bool has_leftovers;	/* of commands, for the finish job */
 	uint64_t cache_gains;	/* how often a PV has gained a write cache below running tables */
 };
@@ -80,7 +80,7 @@ struct model_pv {
 	struct pv_summary {
 		bool is_hung, has_live_leg, has_failed_leg, has_leg_to_test;
 		bool has_written_leg, has_dropped_leg;	/* by the deadline, or by hand */
-		bool is_pathless, queues, is_needed;
+		bool is_pathless, is_needed;
 	} sum;
 	struct job probe, fail_legs, test_legs, write_probe;
 };
@@ -117,7 +117,7 @@ struct lv_listing {
 	uint64_t verified;		/* a hash of what was last compared with its tables */
 };
 
-enum table_errors { ERRORS_NONE, ERRORS_READ, ERRORS_BAD_SECTORS, ERRORS_WRITE, ERRORS_SUSPEND };
+enum table_errors { ERRORS_NONE, ERRORS_READ, ERRORS_BAD_SECTORS, ERRORS_SUSPEND };
 enum move_verdict { MOVE_WAIT, MOVE_FINISH, MOVE_ABORT };
 
 /* Of what can be wanted again although it has succeeded. */
@@ -146,7 +146,7 @@ struct model_lv {
 	dev_t dev, data_dev, sub[MODEL_SUBS_MAX];
 	uint32_t event_nr;		/* of the data device */
 	uint64_t serial;		/* counts the changes of its record and its devices */
-	bool has_leg_states, uses_module;
+	bool uses_module;
 	uint32_t images, table_legs;	/* masks: all data legs, and those that the table reads */
 	uint32_t area_count;
 	struct model_area *area;
@@ -155,9 +155,13 @@ struct model_lv {
 	/* From cmirrord and csnapd */
 	struct cml_legs_status legs;
 	uint64_t legs_ms;
+	struct lv_question {		/* of its core log, which its record may not name yet */
+		uint64_t ask, seen_ms;	/* ask 0 = none */
+		bool is_commit;		/* otherwise a start */
+		struct leg_set set;
+	} question;
 	struct lv_log {
 		bool is_active, is_copied, is_synced, wants_refresh;
-		bool has_failed_leg, has_failed_leg_anywhere;
 		uint32_t rank;		/* the number of lower nodes that run it */
 	} log;
 	struct lv_store {
@@ -201,7 +205,7 @@ struct model_lv {
 	struct pace refresh_pace, heal_pace, rewrite_pace;
 
 	struct job reload, cleanup, rewrite, unmount, prune, relock, held_store, end_merge;
-	struct job queue_limits, guards, drop_move;
+	struct job queue_limits, guards;
 	struct job heal, end_heal, compare;
 	struct job find_store;
 	struct job extend;		/* of an origin; option: it started for a full store */
@@ -303,12 +307,6 @@ static inline bool lv_may_have_devices(const struct model_lv *lv)
 {
 	return lv->record.phase && lv->record.phase != RECORD_DOWN &&
 	       lv->record.phase != RECORD_UNLOCKING;
-}
-
-/* It runs a move with a core log. A disk log must have leg states for that. */
-static inline bool lv_runs_core_move(const struct model_lv *lv)
-{
-	return lv->record.move != RECORD_MOVE_NONE && lv->images && !lv->has_leg_states;
 }
 
 /* Plain LVM has activated it, in a shared VG. */

@@ -8,7 +8,7 @@
 static void (*const lv_rules[])(struct plan *plan, struct model_lv *lv) = {
 	rule_reload, rule_cleanup, rule_failed_legs, rule_repair, rule_refresh, rule_move,
 	rule_extend, rule_store, rule_local_store, rule_foreign, rule_origin, rule_queue_limits,
-	rule_guards, rule_hung_move, vg_summarize,
+	rule_guards, vg_summarize,
 };
 
 static void (*const node_rules[])(struct plan *plan) = {

@@ -46,7 +46,6 @@ void leg_tested(struct model_lv *lv, const struct fact *fact, uint64_t at_ms);
 /* rules_deadline.c */
 bool pv_is_hung(struct plan *plan, const struct model_pv *pv);
 void rule_guards(struct plan *plan, struct model_lv *lv);
-void rule_hung_move(struct plan *plan, struct model_lv *lv);
 void rule_deadline(struct plan *plan);
 
 /* rules_repair.c */

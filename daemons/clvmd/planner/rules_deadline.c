@@ -34,21 +34,6 @@ void rule_guards(struct plan *plan, struct model_lv *lv)
 				 (struct cadence){ 0, GUARDS_GAP_MS, NEVER });
 }
 
-/* Also during a change or a deactivation, which may be waiting for that PV. */
-void rule_hung_move(struct plan *plan, struct model_lv *lv)
-{
-	bool is_hung = false;
-
-	for (const struct model_area *area = lv->area; area < lv->area + lv->area_count; area++)
-		is_hung |= area->images > lv->images / 2 && area->pv->guard.dev &&
-			   area->pv->hide_ms == HIDDEN;
-	if (is_hung && lv_runs_core_move(lv) && lv->record.move == RECORD_MOVE_COPYING)
-		(void)job_follow(&plan->schedule, &lv->drop_move, lv->serial + 1,
-				 (struct cadence){ 0, GUARDS_GAP_MS, NEVER });
-	else
-		lv->drop_move.input = 0;
-}
-
 /* Since when a request to it has been waiting; NEVER if none is. */
 static uint64_t waiting_since_ms(const struct model *model, const struct model_pv *pv)
 {

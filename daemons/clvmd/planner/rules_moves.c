@@ -11,11 +11,13 @@ static enum move_verdict copy_judge(const struct model_lv *lv)
 	const struct cml_legs_status *legs = &lv->legs;
 	uint32_t down = leg_set_all(&legs->set) & ~legs->states.live;
 
+	/* An abort would take the VG lock, which a core log needs to drop the leg. */
+	if (down & legs->states.committed)
+		return MOVE_WAIT;
 	if (down)
 		return down == leg_set_temporary(&legs->set) && !legs->states.offline ?
 			       MOVE_ABORT : MOVE_WAIT;
-	if ((!legs->set.count && lv->log.has_failed_leg) ||
-	    (lv->listed_ms > lv->changed_ms && lv->listing.has_failed_move))
+	if (lv->listed_ms > lv->changed_ms && lv->listing.has_failed_move)
 		return MOVE_ABORT;
 	return lv->log.is_copied ? MOVE_FINISH : MOVE_WAIT;
 }
@@ -32,7 +34,7 @@ void rule_move(struct plan *plan, struct model_lv *lv)
 	if (!is_moving || !lv_is_active(lv) || !plan->model->is_quorate ||
 	    plan->model->logs_ms <= lv->changed_ms)
 		return;
-	/* A refresh hides the failure of a leg again, so that verdict stays. */
+	/* The destination may return, but that verdict stays. */
 	if (lv->record.move == RECORD_MOVE_COPYING && lv->move.verdict != MOVE_ABORT)
 		verdict = copy_judge(lv);
 	if (verdict != lv->move.verdict) {

@@ -9,38 +9,25 @@
 
 #define REINSTATE_MS 20000U	/* multipathd's longest default polling interval */
 
-static uint32_t current_legs(const struct model_lv *lv, uint32_t queueing)
+/*
+ * cmirrord cannot tell while it starts, or while the mirror is suspended for a change, and both may
+ * be waiting for the dead map. The table of dm-mirror lacks the failed legs, and our own target
+ * holds its I/O if the last current leg fails.
+ */
+static uint32_t current_legs(const struct model_lv *lv)
 {
-	if (lv->legs.states.gen)
-		return lv->legs.states.current;
-	/*
-	 * cmirrord cannot tell while it starts, or while the mirror is suspended for a change, and
-	 * both may be waiting for the dead map. The table of dm-mirror lacks the failed legs, and
-	 * our own target holds its I/O if the last current leg fails.
-	 */
-	if (lv->has_leg_states)
-		return lv->table_legs;
-	/*
-	 * Without leg states, only the first leg has the regions that are out of sync. Once a leg
-	 * fails, it causes such regions itself, and writes wait for a repair, which runs LVM.
-	 */
-	if ((queueing & leg_bit(0)) && lv->log.is_active && !lv->log.is_copied &&
-	    !lv->log.has_failed_leg_anywhere)
-		return leg_bit(0);
-	return lv->images;
+	return lv->legs.states.gen ? lv->legs.states.current : lv->table_legs;
 }
 
 static void needed_pvs_mark(const struct model_lv *lv)
 {
-	uint32_t dead = 0, queueing = 0, current;
+	uint32_t dead = 0, current = current_legs(lv);
 
 	for (uint32_t i = 0; i < lv->area_count; i++) {
 		const struct model_area *area = &lv->area[i];
 
 		dead |= area->pv->sum.is_pathless ? area->images | area->logs : 0;
-		queueing |= area->pv->sum.queues ? area->images : 0;
 	}
-	current = current_legs(lv, queueing);
 	if (!dead || (current & ~dead & lv->images))
 		return;
 	for (uint32_t i = 0; i < lv->area_count; i++) {
@@ -57,10 +44,8 @@ static void needed_maps_mark(struct model *model)
 	struct model_lv *lv;
 
 	dm_list_iterate_items(map, &model->maps) {
-		for (uint32_t i = 0; !map->has_path && i < map->pv_count; i++) {
+		for (uint32_t i = 0; !map->has_path && i < map->pv_count; i++)
 			map->pv[i]->sum.is_pathless = true;
-			map->pv[i]->sum.queues |= map->queues;
-		}
 	}
 	dm_list_iterate_items(lv, &model->lvs)
 		needed_pvs_mark(lv);

@@ -17,8 +17,8 @@ bool lv_can_be_scrubbed(const struct model_lv *lv)
 
 bool lv_can_miss_discards(const struct model_lv *lv)
 {
-	return !lv->uses_module && (!lv->log.is_synced || lv->log.has_failed_leg_anywhere ||
-				    (lv->legs.set.images & ~lv->legs.states.current));
+	return !lv->uses_module &&
+	       (!lv->log.is_synced || (lv->legs.set.images & ~lv->legs.states.current));
 }
 
 void rule_scrub(struct plan *plan)

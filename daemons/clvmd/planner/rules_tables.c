@@ -50,7 +50,7 @@ void rule_queue_limits(struct plan *plan, struct model_lv *lv)
 /* lvm lvchange -an removes the legs in the table, but finds neither other legs nor log copies. */
 void rule_cleanup(struct plan *plan, struct model_lv *lv)
 {
-	if (lv_is_active(lv) && !lv->dev && !*lv->record.origin && lv->record.log_format == 2)
+	if (lv_is_active(lv) && !lv->dev && !*lv->record.origin && *lv->record.log_uuid)
 		(void)job_follow(&plan->schedule, &lv->cleanup, lv->generation,
 				 (struct cadence){ CLEANUP_DELAY_MS, 0, NEVER });
 	else
@@ -120,7 +120,7 @@ void rule_refresh(struct plan *plan, struct model_lv *lv)
 	else if (lv->errors.kind == ERRORS_BAD_SECTORS)
 		paced_start(plan, &lv->rewrite, lv->errors.seen_ms, lv->rewrite_pace.next_ms,
 			    false);
-	else if (lv->errors.kind == ERRORS_READ && (lv->log.is_synced || lv->legs.set.count))
+	else if (lv->errors.kind == ERRORS_READ)
 		paced_start(plan, &lv->refresh, lv->errors.seen_ms,
 			    MAX(next_ms, lv->heal_pace.next_ms), true);
 	else if (lv->errors.kind)

@@ -20,6 +20,7 @@
 #define METADATA_DELAY_MS	200U	/* for the probes of the other PVs */
 #define TABLES_GAP_MS		5000U
 #define MARKS_DELAY_MS		500U
+#define ANSWER_MS		1000U	/* a question stays open until the marks suffice */
 #define WRITE_PROBES_MS		2000U	/* until a PV whose probe hangs is listed */
 #define TURN_MS			2000U	/* for each lower node */
 #define COMMITS_QUIET_MS	6000U	/* longer than between two probes */
@@ -57,6 +58,8 @@ void vg_summarize(struct plan *plan, struct model_lv *lv)
 	if (lv->listed_ms && lv->listing.legs_untagged)
 		plan->redundancy_input += hash_text(0, lv->dm_uuid);
 	sync_note(lv);
+	if (lv->question.ask && lv_may_have_devices(lv))
+		sum->questions += hash_text(lv->question.ask, lv->dm_uuid);
 	if (!lv_is_active(lv))
 		return;
 	id = hash_text(0, lv->dm_uuid);
@@ -64,14 +67,14 @@ void vg_summarize(struct plan *plan, struct model_lv *lv)
 	sum->tables += hash_add(id, lv->serial);
 	if (legs_lost(lv))
 		sum->lost_legs += hash_add(id, legs_lost(lv));
-	if (legs->set.count && !(legs->states.gen && legs->is_committed))
+	if (!legs->states.gen || !legs->is_committed)
 		return;
 	if (legs_behind(legs)) {
 		sum->stale_rank = MIN(lv->log.rank, sum->has_stale ? sum->stale_rank : UINT32_MAX);
 		sum->has_stale = true;
 	}
 	sum->leg_states += hash_add(hash_add(cm_hash64(id, &legs->set, sizeof(legs->set)),
-					     legs_behind(legs)),
+					     legs_behind(legs) | legs->states.offline << LEGS_MAX),
 				    (uint64_t)legs->states.current << 32 | legs->states.live);
 }
 
@@ -221,6 +224,9 @@ void rule_vg(struct plan *plan, struct model_vg *vg)
 	plan->redundancy_input += vg->lockspace;
 	search_plan(plan, vg, &pvs);
 	marks_plan(plan, vg, &pvs);
+	if (vg->sum.questions)
+		(void)job_follow(&plan->schedule, &vg->answer, vg->sum.questions,
+				 (struct cadence){ 0, 0, ANSWER_MS });
 	if (!*vg->uuid)
 		return;
 	metadata_plan(plan, vg, &pvs);

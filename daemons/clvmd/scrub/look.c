@@ -88,7 +88,7 @@ static int active_look(struct scrub *scrub, const struct cmq_status *status)
 	r = states_check(scrub, &legs.status.set, &legs.status.states);
 	if (!r && (status->in_sync_count != mir_region_count(scrub->mir) ||
 		   status->in_sync_count != status->region_count || status->unproven_count ||
-		   status->has_failed_leg_anywhere || status->has_failed_log))
+		   status->has_failed_log))
 		return refuse(scrub, -EAGAIN, "the mirror is not in sync");
 	if (!r && scrub_nodes_lowest(&scrub->vg->nodes, status->log_member,
 				     status->log_member_count) != status->nodeid)

@@ -45,7 +45,7 @@ static json_t *legs_of(const struct mir *mir, uint32_t offline)
 	struct mir_legs legs;
 
 	mir_legs_get(mir, &legs);
-	for (uint32_t nr = 0; nr < mir->leg_count || nr < legs.set.count; nr++) {
+	for (uint32_t nr = 0; nr < legs.set.count; nr++) {
 		bool is_log = nr >= mir->leg_count;
 		const struct mir_sub *sub = is_log ? mir_legs_sub(mir, &legs, nr) : &mir->leg[nr];
 		const char *role = nr < mir_real_leg_count(mir) ? "data" : "move";

@@ -83,11 +83,7 @@ static const char *leg_state(const struct report_mirror *mirror, const struct re
 		return report_leg_state_word(leg);
 	if (leg->nr >= mirror->leg_count)
 		return mirror->is_log_failed ? "failed" : "current";
-	if (leg->health > REPORT_LEG_OK)
-		return "failed";
-	if (leg->health == REPORT_LEG_UNKNOWN || mirror->log_format == 2)
-		return "unknown";
-	return !leg->nr || report_is_in_sync(mirror) ? "current" : "syncing";
+	return leg->health > REPORT_LEG_OK ? "failed" : "unknown";
 }
 
 /* Also gives @leg its name, which the advice uses. */
@@ -143,8 +139,6 @@ static void mirror_add(const struct pass *pass, struct report_mirror *mirror)
 	doc_copy(live, record, "exclusive", NULL);
 	if (mirror->cut_off_node && mirror->cut_off_node == pass->report->nodeid)
 		doc_set(live, "cut_off", json_true());
-	if (mirror->log_format == 1)
-		doc_set(live, "format_1", json_true());
 	if (!mirror->is_sync_known)
 		return;
 	doc_set(live, "sync_percent", json_real(report_sync_percent(mirror)));

@@ -46,7 +46,7 @@ static bool lacks_record(const struct mir_live *live)
 	const struct leg_set *set = &live->legs.set;
 
 	if (set->images & ~set->logs)
-		return true;
+		return set->logs;	/* a core log copies everything at its next start */
 	for_each_leg(nr, set->images) {
 		struct spread spread = { 0, false };
 

@@ -7,29 +7,17 @@
 #include "daemons/clvmd/transaction/other_cluster.h"
 #include "lib/activate/scrub_legs.h"
 
-/* A mirror with a core log has no leg states, so it needs all its legs. */
-static int core_log_check(const struct mirror_up *up, const struct work *w, struct cm_errmsg *err)
-{
-	if (!w->force)
-		return degraded_check_complete(&up->act, err);
-	cm_err_set(err, "%s/%s has a core log, so no leg can be forced", w->vg, w->lv);
-	return -ENOTSUP;
-}
-
 int mirror_up_prepare(struct mirror_up *up, const struct work *w, struct cm_errmsg *err)
 {
 	struct cmq_outsiders outsiders = { .count = 0 };
 	int r;
 
-	up->act.allows_missing = w->mir->has_log;
+	up->act.allows_missing = true;
 	up->act.awaits_links = true;
 	r = act_log_up(&up->act, err) ?: act_legs_up(&up->act, err);
 	if (r)
 		return r;
-	if (!w->mir->has_log)
-		r = core_log_check(up, w, err);
-	if (!r)
-		r = degraded_prepare(w, &up->act, &up->pin, err);
+	r = degraded_prepare(w, &up->act, &up->pin, err);
 	if (r && *up->act.warning.text)
 		cm_err_wrap(err, "%s", up->act.warning.text);
 	if (!r)

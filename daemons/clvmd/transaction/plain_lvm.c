@@ -162,9 +162,11 @@ bool plain_lvm_recover(const struct record *record)
 
 static int legs_check(const struct work *w, struct cm_errmsg *err)
 {
+	uint32_t read_errors, write_errors;
 	struct leg_view view;
 
-	if (dmdev_legs_look(swap.device.uuid) == DMDEV_LEGS_BAD)
+	dmdev_leg_errors(swap.device.uuid, &read_errors, &write_errors);
+	if (write_errors)
 		return refuse(w, "has a failed leg: restore or repair it first", err);
 	leg_view_read(w->mir, &view);
 	return leg_change_check(w->mir, &view, &(struct leg_change){ .needs_all = true }, err);
@@ -222,7 +224,7 @@ static int take_prepare(struct work *w, struct cm_errmsg *err)
 	if (swap.layer)
 		r = swap.layer->check(w, true, err);
 	if (!r && !w->mir->is_plain)
-		r = log_check_room(w->mir, err) ?: client_choose(&swap.client, err);
+		r = log_check_room(w->mir, err) ?: client_choose(w->mir, &swap.client, err);
 	if (!r)
 		r = cmq_status(NULL, &status, err);
 	if (r)
@@ -308,7 +310,6 @@ static int mirror_take(struct work *w, struct cm_errmsg *err)
 		return r;
 	}
 	swap.record.phase = RECORD_ACTIVE;
-	swap.record.log_format = mir_live_log_format(&swap.act.table.live);
 	r = record_write(&swap.record, err);
 	if (!r)
 		r = cmq_legs(w->mir->log_uuid, swap.act.devs.leg, w->mir->leg_count, err);
@@ -375,10 +376,7 @@ static void hand_undo(const struct work *w)
 	(void)!cmq_rest(swap.live.log_uuid, false, &ignored);
 	swap.record.phase = RECORD_ACTIVE;
 	(void)!record_write(&swap.record, &ignored);
-	if (swap.live.legs.set.count)	/* the layout may have changed */
-		record_reload_set(w->dm_uuid, "");
-	else
-		(void)!dmdev_resume(swap.device.uuid, &swap.act.cookie, &ignored);
+	record_reload_set(w->dm_uuid, "");	/* the layout may have changed */
 	(void)!cmq_quiesce(swap.live.log_uuid, false, &ignored);
 	act_settle(&swap.act);
 }

@@ -13,7 +13,7 @@ extern const struct work_ops work_change_ops, work_commit_ops, work_repair_ops, 
 struct bits;
 extern const struct work_ops work_rewrite_ops;
 /* Every node has suspended w->mir, whose table is @live: rewrite this node's bad ranges. */
-void work_rewrite_ranges(const struct work *w, const struct mir_live *live, const struct bits *oos);
+void work_rewrite_ranges(const struct work *w, const struct mir_live *live);
 
 /* ---- work_down.c ---- */
 /* Deactivates the LV here if its record still asks for that. -EBUSY while it is in use. */

@@ -103,8 +103,7 @@ static int change_prepare(struct work *w, struct cm_errmsg *err)
 			       w->mir->vg_lock_args);
 	if (change.is_read_only)
 		mir_set_read_only(w->mir);
-	if (!w->is_auto)
-		work_disks_note(w);
+	work_disks_note(w);
 	work_limits_report(w, info.dev);
 	private_devices_follow(w->mir);	/* the leader's commit creates devices too */
 	r = change.kind->change->prepare(&change.t, err);

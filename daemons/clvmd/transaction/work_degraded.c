@@ -26,7 +26,7 @@ static const char *missing_name(const struct act *act)
 			      "a leg that cannot be read";
 }
 
-int degraded_check_complete(const struct act *act, struct cm_errmsg *err)
+static int check_complete(const struct act *act, struct cm_errmsg *err)
 {
 	int r = mir_check_complete(act->mir, err);
 
@@ -162,8 +162,8 @@ int degraded_prepare(const struct work *w, struct act *act, struct pin *pin, str
 			     .unvouched = leg_compare_needed(act->mir) };
 	if (!act->missing && !w->force)
 		return 0;
-	if (!(set->images & ~pin->missing) || !(set->logs & ~pin->missing))
-		return degraded_check_complete(act, err);
+	if (!(leg_set_real(set) & ~pin->missing) || (set->logs && !(set->logs & ~pin->missing)))
+		return check_complete(act, err);
 	r = degraded_check_mode(w, missing_name(act), err);
 	if (r)
 		return r;
@@ -178,6 +178,12 @@ static bool reason_set(const struct act *act, const struct pin *pin, struct cm_e
 {
 	switch (pin->refusal) {
 	case LEG_REFUSAL_STALE:
+		if (!act->mir->has_log && act->missing) {
+			cm_err_set(err, "it has a core log, and no visible leg is known to be "
+				   "current. Restore the PV of %s, or risk losing newer data",
+				   missing_name(act));
+			return true;
+		}
 		if (!act->missing) {
 			cm_err_set(err, "the visible legs are stale: an array was restored to an "
 				   "earlier state, or cannot be read. Bring back its newer data, "

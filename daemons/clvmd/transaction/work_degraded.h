@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* work_degraded.h - the activation of a mirror of log format 2, which may lack PVs. */
+/* work_degraded.h - the activation of a mirror, which may lack PVs. */
 #ifndef CM_CLVMD_WORK_DEGRADED_H
 #define CM_CLVMD_WORK_DEGRADED_H
 
@@ -12,8 +12,6 @@
  */
 int degraded_prepare(const struct work *w, struct act *act, struct pin *pin,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
-/* Nothing may be missing. 0, or -ENODEV with @err. */
-int degraded_check_complete(const struct act *act, struct cm_errmsg *err) CM_MUST_CHECK;
 /* pin_prepare_resume(), with an error that tells the administrator what to do. */
 int degraded_admit(const struct act *act, struct pin *pin, struct cm_errmsg *err) CM_MUST_CHECK;
 

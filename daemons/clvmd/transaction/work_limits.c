@@ -21,6 +21,7 @@
 #include "lib/device/dmdev.h"
 #include "lib/device/queue_limits.h"
 #include "lib/lvm/lvm_here.h"
+#include "lib/mirror/mir_legs.h"
 
 /* ---- each node ---- */
 
@@ -77,13 +78,13 @@ static void entry_say(const char *kind, const struct vgtext_pv *pv, uint64_t val
 		 *pv->path == '/' ? pv->path : "-");
 }
 
-/* Only the leader knows whether the change starts a mirror. */
-static void client_report(const struct work *w)
+/* Only the leader knows whether the change starts a mirror, or gives it a core log. */
+static void client_report(void)
 {
 	struct client_choice choice;
 	struct cm_errmsg ignored;
 
-	if ((w->mir->is_plain || *w->action) && !client_look(&choice, &ignored) && choice.obstacle)
+	if (!client_look(&choice, &ignored) && choice.obstacle)
 		work_say(WORK_LINE_DEVICE "client - %u -", choice.obstacle);
 }
 
@@ -96,7 +97,7 @@ void work_limits_report(const struct work *w, struct mir_dev lv)
 	work_say(WORK_LINE_DEVICE "pvs - %" PRIu64 " -", vgtext_pvs_hash(w->pvs));
 	if ((*w->action || w->mir->is_store) && may_use_csnapd(w->mir))
 		work_say(WORK_LINE_DEVICE "memory - %" PRIu64 " -", store_memory_available_bytes());
-	client_report(w);
+	client_report();
 	for (uint32_t i = 0; i < w->pvs->count; i++) {
 		const struct vgtext_pv *pv = &w->pvs->pv[i];
 		struct queue_limits disk;
@@ -188,7 +189,8 @@ static bool starts_mirror(const struct mir *mir, const struct mir *next)
 
 int work_limits_check(const struct work *w, const struct mir *next, struct cm_errmsg *err)
 {
-	int r = starts_mirror(w->mir, next) ? device_limits_check_client(w->limits ?: "", err) : 0;
+	int r = device_limits_check_client(w->limits ?: "", starts_mirror(w->mir, next),
+					   mir_has_core_log(next), err);
 
 	for (uint32_t i = 0; !r && i < mir_sub_count(next); i++)
 		r = sub_check(w, mir_sub_at(next, i),

@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * work_refresh.c - refresh: suspend and resume a mirror here, with a new table where the old one
- * has lost a leg or its log.
- *
- * A new table sends every write that the old one held to the legs again, and what was marked goes
- * out of sync. While the leg or the log still fails that is for nothing, so they are asked first.
+ * has seen an error. While the only log still fails that is for nothing, so it is read first.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -13,20 +10,18 @@
 #include "daemons/clvmd/transaction/hung_leg.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
+#include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/reload.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/activate/activate.h"
-#include "lib/activate/refresh.h"
 #include "lib/device/dmdev.h"
-#include "lib/device/queue_limits.h"
 #include "lib/mirror/extent_map.h"
 
 #define LAYOUT_WAIT_MS 30000u
 #define UDEV_WAIT_S 2u
 
 static struct {
-	bool drops_flushes;	/* a leg has gained a write cache */
-	bool is_active, with_reload, was_late;
+	bool is_active, with_reload;
 	struct data_device device;
 	uint32_t cookie;		/* of udev */
 	struct mir_live live;
@@ -45,10 +40,10 @@ static bool needs_new_table(const struct cmq_status *s)
 {
 	uint32_t read_errors, write_errors;
 
-	if (s->has_failed_leg || s->needs_reload || was_refused(s) || refresh.drops_flushes)
+	if (s->has_failed_leg || s->needs_reload || was_refused(s))
 		return true;
 	dmdev_leg_errors(refresh.device.uuid, &read_errors, &write_errors);
-	return read_errors || (write_errors && !refresh.live.legs.set.count);
+	return read_errors;
 }
 
 /* With the mirror suspended. A new table is always right, so also when nobody can say. */
@@ -56,11 +51,9 @@ static bool look_again(void)
 {
 	struct cm_errmsg ignored;
 	struct cmq_status s;
-	bool is_needed =
-		cmq_status(refresh.live.log_uuid, &s, &ignored) || needs_new_table(&s);
 
-	refresh.was_late = is_needed && !refresh.with_reload;
-	return is_needed || refresh.with_reload;
+	return refresh.with_reload || cmq_status(refresh.live.log_uuid, &s, &ignored) ||
+	       needs_new_table(&s);
 }
 
 static const char *reload_reason(const struct cmq_status *s)
@@ -69,21 +62,10 @@ static const char *reload_reason(const struct cmq_status *s)
 		return "the log has failed";
 	if (was_refused(s))
 		return "the log was not served";
-	if (refresh.drops_flushes)
-		return "a leg has gained a write cache";
-	return s->needs_reload && !s->has_failed_leg ? "writes bypass a leg" : "a leg has failed";
+	return "a leg has failed";
 }
 
-/* ---- do its parts answer? ---- */
-
-static void part_failed(void *ctx, struct mir_dev dev, const char *dm_name, int r)
-{
-	struct cm_errmsg *err = ctx;
-
-	if (!*err->text)
-		cm_err_set(err, "%s (%u:%u) still fails: %s; nothing is changed, refresh when it "
-			   "is back", dm_name, dev.major, dev.minor, cm_strerror(r));
-}
+/* ---- does its log answer? ---- */
 
 /* The monitor needs our lock file to give them new devices. None is read, because one may hang. */
 static int check_log_copies(const struct mir_live *live, struct cm_errmsg *err)
@@ -96,21 +78,16 @@ static int check_log_copies(const struct mir_live *live, struct cm_errmsg *err)
 	return WORK_E_LOST;
 }
 
-/* Reads may block for as long as the device likes: nothing is suspended yet. */
-static int check_parts(const struct mir_live *live, struct cm_errmsg *err)
+/* The read may block for as long as the device likes: nothing is suspended yet. */
+static int check_log(const struct mir_live *live, struct cm_errmsg *err)
 {
-	struct mir_live needed = *live;
-	int r;
-
-	/* Log format 2 needs only one log copy, and its reload checks the legs. */
-	if (live->legs.set.count) {
-		if (live->log_count > 1)
-			return check_log_copies(live, err);
-		needed.leg_count = 0;
-	}
-	err->text[0] = '\0';
-	r = work_parts_read(&needed, part_failed, err);
-	return r ? r : *err->text ? WORK_E_LOST : 0;
+	if (live->log_count > 1)
+		return check_log_copies(live, err);
+	if (!live->has_log || (!leg_io_read(live->log) && !extent_map_has_copy(live->log)))
+		return 0;
+	cm_err_set(err, "its log (%u:%u) still fails; nothing is changed, refresh when it is back",
+		   live->log.major, live->log.minor);
+	return WORK_E_LOST;
 }
 
 /* ---- the stages ---- */
@@ -120,8 +97,8 @@ static int decide_reload(struct work *w, const struct cmq_status *s, struct cm_e
 {
 	refresh.with_reload = needs_new_table(s);
 	if (refresh.with_reload)
-		(void)snprintf(w->note, sizeof(w->note), WORK_NOTE_RELOAD ": %s", reload_reason(s));
-	return refresh.with_reload || s->has_failed_log ? check_parts(&refresh.live, err) : 0;
+		(void)snprintf(w->note, sizeof(w->note), "with a new table: %s", reload_reason(s));
+	return refresh.with_reload || s->has_failed_log ? check_log(&refresh.live, err) : 0;
 }
 
 static void read_policy_renew(struct work *w)
@@ -174,9 +151,6 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 		(void)snprintf(w->note, sizeof(w->note), "not active there");
 		return 0;
 	}
-	for (uint32_t i = 0; !refresh.live.legs.set.count && i < refresh.live.leg_count; i++)
-		refresh.drops_flushes |= queue_limits_read(refresh.live.leg[i]).has_cache &&
-					 !queue_limits_read(info.dev).has_cache;
 	/* Without cmirrord the RESUME would wait for it: nothing is suspended then. */
 	r = cmq_status(refresh.live.log_uuid, &s, err);
 	if (!r && w->is_all)
@@ -191,7 +165,6 @@ static int refresh_prepare(struct work *w, struct cm_errmsg *err)
 
 static int refresh_go(struct work *w, struct cm_errmsg *err)
 {
-	struct cm_errmsg ignored;
 	int r;
 
 	if (!refresh.is_active && !refresh.layer)
@@ -201,19 +174,8 @@ static int refresh_go(struct work *w, struct cm_errmsg *err)
 		return r;
 	if (refresh.layer)
 		return refresh.layer->relocate(w->mir, &refresh.cookie, err);
-	if (refresh.live.legs.set.count)
-		return reload_run(&(struct reload){ w->dm_uuid, LAYOUT_WAIT_MS, look_again,
-						    &refresh.cookie }, err);
-	if (cmq_quiesce(refresh.live.log_uuid, true, &ignored))
-		work_say("log cmirrord does not answer");
-	r = refresh_mirror(refresh.device.uuid, refresh.with_reload, look_again, &refresh.cookie,
-			   err);
-	if (refresh.was_late)
-		(void)snprintf(w->note, sizeof(w->note),
-			       WORK_NOTE_RELOAD ": a leg or the log failed meanwhile");
-	if (cmq_quiesce(refresh.live.log_uuid, false, &ignored))
-		work_say("log cmirrord does not answer");
-	return r;
+	return reload_run(&(struct reload){ w->dm_uuid, LAYOUT_WAIT_MS, look_again,
+					    &refresh.cookie }, err);
 }
 
 /* udev finds nothing new, and its read of the mirror may need the next refresh to complete. */

@@ -11,7 +11,6 @@
 #include "lib/daemon/paths.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_config.h"
-#include "lib/mirror/leg_view.h"
 
 #define REPAIR_TIMEOUT_S 600
 
@@ -45,23 +44,6 @@ static int check_active(const struct work *w, bool *is_parked, struct cm_errmsg 
 	return -ENODEV;
 }
 
-/* A disk that lvm still finds it does not replace, unless the leg states say that it failed. */
-static int check_lost(const struct work *w, struct cm_errmsg *err)
-{
-	struct cm_errmsg missing;
-	struct leg_view view;
-
-	if (mir_check_complete(w->mir, &missing))
-		return 0;
-	leg_view_read(w->mir, &view);
-	if (leg_view_down(&view))
-		return 0;
-	cm_err_set(err, "lvm finds all its disks, and one of them fails: hide that one from lvm on "
-		   "all nodes (devices/global_filter in lvm.conf, or lvm lvmdevices --deldev), "
-		   "then lvconvert --repair %s/%s", w->vg, w->lv);
-	return -ENODEV;
-}
-
 static void say_lines(char *out)
 {
 	for (char *line; (line = strsep(&out, "\n"));)
@@ -81,8 +63,6 @@ static int repair_by_policy(const struct work *w, struct cm_errmsg *err)
 			   "--repair", w->vg, w->lv);
 		r = -EPERM;
 	}
-	if (!r)
-		r = check_lost(w, err);
 	(void)snprintf(name, sizeof(name), "%s/%s", w->vg, w->lv);
 	if (!r)
 		r = lvm_cmd_run_at(CMLVM_PATH, argv, REPAIR_TIMEOUT_S, &out, err);

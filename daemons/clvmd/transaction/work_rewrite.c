@@ -16,7 +16,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/bits.h"
 #include "base/clock.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "daemons/clvmd/worker/bad_ranges.h"
@@ -38,7 +37,6 @@ struct bad_range {
 	const struct work *w;
 	uint64_t start_ms;	/* of all rewrites in this change */
 	const struct mir_live *live;
-	const struct bits *oos;		/* NULL while the mirror runs */
 	uint64_t mirror_sect;
 	uint32_t leg, current;		/* a number, and the mask of the legs to read */
 	struct target_range blocks;
@@ -111,8 +109,6 @@ static uint32_t legs_current(const struct mir_live *live)
 	struct leg_record record;
 	struct leg_states states;
 
-	if (!live->legs.set.count)
-		return leg_bit(live->leg_count) - 1;
 	if (!legs_ctl_status(CMIRRORD_SOCKET, live->log_uuid, &report, &ignored) &&
 	    report.status.states.gen)
 		return report.status.states.current;
@@ -130,16 +126,6 @@ static uint32_t sources_of(const struct bad_range *bad)
 /* ---- while every node has suspended the mirror ---- */
 
 static const char rewritten[] = "rewritten";
-
-/* A current leg of log format 2 never is. */
-static bool may_be_stale(const struct bad_range *bad)
-{
-	uint64_t first = bad->blocks.start_sect, last = first + bad->blocks.len_sect - 1;
-	uint32_t region_sect = bad->w->mir->region_size_sect;
-
-	return !bad->live->legs.set.count &&
-	       bits_next_set(bad->oos, first / region_sect) <= last / region_sect;
-}
 
 /* Reads @part of the blocks into its place in the buffer. */
 static int part_read(const struct bad_range *bad, uint32_t legs, struct target_range part)
@@ -178,7 +164,7 @@ static const char *range_rewrite(const struct bad_range *bad)
 	const struct mir_dev *leg = bad->live->leg;
 	int r;
 
-	if (!sources_of(bad) || may_be_stale(bad) || cm_clock_ms() > bad->start_ms + REWRITE_MS)
+	if (!sources_of(bad) || cm_clock_ms() > bad->start_ms + REWRITE_MS)
 		return NULL;
 	r = part_read(bad, sources_of(bad), bad->blocks);
 	if (r)
@@ -251,16 +237,16 @@ static void outvoted_rewrite(struct bad_range bad)
 		return;
 	while (!r && vote_range_next(&list, bad.mirror_sect, &bad.blocks.start_sect,
 				     &bad.blocks.len_sect))
-		r = may_be_stale(&bad) ? 0 : range_vote(&bad, legs);
+		r = range_vote(&bad, legs);
 	if (r || *list)
 		work_say("log %s/%s: cannot repair from the majority: %s", bad.w->vg, bad.w->lv,
 			 r ? cm_strerror(r) : "invalid range");
 	free(bad.buf);
 }
 
-void work_rewrite_ranges(const struct work *w, const struct mir_live *live, const struct bits *oos)
+void work_rewrite_ranges(const struct work *w, const struct mir_live *live)
 {
-	struct bad_range bad = { .w = w, .live = live, .oos = oos,
+	struct bad_range bad = { .w = w, .live = live,
 				 .mirror_sect = w->mir->len_sect, .current = legs_current(live) };
 	struct mirror_table table = { .len_sect = w->mir->len_sect, .live = *live };
 	struct leg_states states;
@@ -329,7 +315,7 @@ static void scrub_queue(const struct work *w, uint64_t first_sect)
 }
 
 /*
- * Log format 2: a leg fails if its rewrite was tried, and did not help. The kernel then forgets the
+ * A leg fails if its rewrite was tried, and did not help. The kernel then forgets the
  * range, like those for which it had no room, so a scrub keeps track of them.
  */
 static void failures_report(const struct bad_range *bad, const struct target_status *before)

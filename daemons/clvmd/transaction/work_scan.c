@@ -131,22 +131,17 @@ static bool is_changing(const char *dm_uuid)
 }
 
 /* No worker holds it any more, and a refresh changes no extents: it can always run again. */
-static void suspended_resume(const struct found *found, const struct mir_live *live)
+static void suspended_resume(const struct found *found)
 {
 	struct cm_errmsg err;
 	struct dmdev_info info;
 	struct data_device device = data_device_of(found->uuid);
-	uint32_t cookie = 0;
 
 	if (record_reload_is_due(found->uuid, NULL) || dmdev_info(device.uuid, &info, &err) ||
 	    !info.is_suspended)
 		return;
 	work_say("log %s was left suspended: resuming it", found->name);
-	if (live->legs.set.count)	/* its layout may be outdated: leave it to the monitor */
-		record_reload_set(found->uuid, "");
-	else if (dmdev_resume(device.uuid, &cookie, &err))
-		work_say("log %s", err.text);
-	dmdev_udev_wait(&cookie);
+	record_reload_set(found->uuid, "");	/* its layout may be outdated */
 }
 
 static void scan_device(const struct found *found)
@@ -161,16 +156,14 @@ static void scan_device(const struct found *found)
 	if (!is_mirror_of_ours(found->uuid, &live) || is_changing(found->uuid))
 		goto out;
 	if (lock_fd >= 0)
-		suspended_resume(found, &live);
+		suspended_resume(found);
 	if (record_read(found->uuid, &rec) && record_adopt(found, &live, &rec, &err)) {
 		work_say("log %s", err.text);
 		goto out;
 	}
 	/* The worker died after it was up, or before it went down. */
-	if (lock_fd >= 0 &&
-	    (rec.phase != RECORD_ACTIVE || rec.log_format != mir_live_log_format(&live))) {
+	if (lock_fd >= 0 && (rec.phase != RECORD_ACTIVE || rec.log_count != live.log_count)) {
 		rec.phase = RECORD_ACTIVE;
-		rec.log_format = mir_live_log_format(&live);
 		rec.log_count = live.log_count;
 		if (record_write(&rec, &err))
 			work_say("log %s", err.text);

@@ -84,7 +84,7 @@ static int check_metadata(struct work *w, const struct mir *mir, struct cm_errms
 			   w->vg, mir->lock_type, w->vg);
 		return -ENOTSUP;
 	}
-	return mir->has_log ? 0 : mir_check_complete(mir, err);
+	return mir->is_plain ? mir_check_complete(mir, err) : 0;
 }
 
 /* activation/volume_list holds for everybody, the other list for automatic activation. */
@@ -220,10 +220,8 @@ static int lock_take(struct cm_errmsg *err)
 
 	/* Written first: whoever finds the record without a worker knows what to take away. */
 	rec->phase = up.was_active ? RECORD_ACTIVE : RECORD_STARTING;
-	if (up.was_active) {	/* its tables stay, whatever the metadata says now */
+	if (up.was_active)	/* its tables stay, whatever the metadata says now */
 		rec->extents = up.before.extents;
-		rec->log_format = up.before.log_format;
-	}
 	/* An active mirror counts as exclusive only once the lock is. */
 	r = up.was_active && rec->is_exclusive ? 0 : record_write(rec, err);
 	if (r)
@@ -345,7 +343,7 @@ static int check_client(const struct work *w, struct cm_errmsg *err)
 
 	for (uint32_t i = 0; i < up.mir->snapshot_count; i++)
 		has_mirror |= up.mir->snapshot[i].mirror != NULL;
-	r = has_mirror ? client_choose(&up.data.client, err) : 0;
+	r = has_mirror ? client_choose(up.mir, &up.data.client, err) : 0;
 	if (r == -ENOTSUP && w->is_all) {
 		const struct cm_errmsg cause = *err;
 
@@ -547,7 +545,6 @@ static int up_go(struct work *w, struct cm_errmsg *err)
 		return 0;
 	}
 	r = up.mir->is_plain ? plain_start(err) : mirror_up_start(&up.data, w, err);
-	up.record.log_format = mir_live_log_format(&up.data.act.table.live);
 	up.is_layer_started = !r && up.layer;
 	if (up.is_layer_started)
 		r = up.layer->start(w, err);

@@ -8,6 +8,7 @@
 #include "lib/daemon/conf.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/dmdev.h"
+#include "lib/mirror/mir_legs.h"
 
 /* The kernel runs modprobe for an unknown target. cmirrord must not wait for that, but we can. */
 static bool module_load(void)
@@ -30,7 +31,9 @@ int client_look(struct client_choice *choice, struct cm_errmsg *err)
 	if (r)
 		return r;
 	choice->client = status.client;
-	if (status.client == MIR_CLIENT_MODULE || conf.client == CONF_CLIENT_CONNECTOR)
+	if (status.client == MIR_CLIENT_MODULE && !dmdev_has_target_version("cmirror", 1, 2))
+		choice->obstacle = CLIENT_OLD_MODULE;
+	else if (status.client == MIR_CLIENT_MODULE || conf.client == CONF_CLIENT_CONNECTOR)
 		choice->obstacle = CLIENT_USABLE;
 	else if (is_invalid)
 		choice->obstacle = CLIENT_BAD_CONF;
@@ -39,11 +42,13 @@ int client_look(struct client_choice *choice, struct cm_errmsg *err)
 	return 0;
 }
 
-int client_choose(enum mir_client *client, struct cm_errmsg *err)
+int client_choose(const struct mir *mir, enum mir_client *client, struct cm_errmsg *err)
 {
 	struct client_choice choice;
-	int r = client_look(&choice, err) ?: client_obstacle_explain(choice.obstacle, err);
+	int r = client_look(&choice, err);
 
+	if (!r && (choice.obstacle != CLIENT_OLD_MODULE || mir_has_core_log(mir)))
+		r = client_obstacle_explain(choice.obstacle, err);
 	if (!r)
 		*client = choice.client;
 	return r;

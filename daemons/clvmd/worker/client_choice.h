@@ -20,6 +20,7 @@ struct client_choice {
 /* Both load the module if it is installed and wanted, and return the errors of cmq_status(). */
 int client_look(struct client_choice *choice, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Also refuses, as client_obstacle_explain(). */
-int client_choose(enum mir_client *client, struct cm_errmsg *err) CM_MUST_CHECK;
+int client_choose(const struct mir *mir, enum mir_client *client,
+		  struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -113,10 +113,6 @@ static void member_line(struct cmq_reader *r, const char *key, const char *value
 		s->log_member[s->log_member_count++] = r->member;
 	if (!strcmp(key, "gone") && is_true(value) && s->log_member_count)
 		s->log_member_count--;
-	if (!strcmp(key, "leg_failed") || !strcmp(key, "log_failed"))
-		r->has_failure |= is_true(value);
-	if (!strcmp(key, "leg_failed"))
-		s->has_failed_leg_anywhere |= is_true(value);
 	if (r->member != s->nodeid)
 		return;
 	if (!strcmp(key, "needs_resume")) {
@@ -129,23 +125,14 @@ static void member_line(struct cmq_reader *r, const char *key, const char *value
 			refresh_wanted(r);
 	} else if (!strcmp(key, "needs_reload")) {
 		s->needs_reload = is_true(value);
-	} else if (!strcmp(key, "passed_by")) {
-		s->has_passed_by = is_true(value);
 	}
 }
 
 void cmq_reader_end(struct cmq_reader *r)
 {
-	const struct cmq_status *s = r->status;
-	bool is_synced = s->region_count && s->in_sync_count == s->region_count &&
-			 !s->unproven_count;
-
-	if (r->watch.on_level && *r->level_uuid && !r->has_failure)
-		r->watch.on_level(r->watch.ctx, r->level_uuid, is_synced);
 	if (r->watch.on_log && *r->level_uuid)
-		r->watch.on_log(r->watch.ctx, r->level_uuid, s);
+		r->watch.on_log(r->watch.ctx, r->level_uuid, r->status);
 	r->level_uuid[0] = '\0';
-	r->has_failure = false;
 }
 
 /* The first key of an object names its kind. */
@@ -159,7 +146,7 @@ static void object_begin(struct cmq_reader *r, const char *key, const char *valu
 		cmq_reader_end(r);
 		if (is_wanted) {
 			r->status->log_member_count = 0;
-			r->status->has_failed_leg = r->status->has_failed_leg_anywhere = false;
+			r->status->has_failed_leg = false;
 		}
 		(void)snprintf(r->level_uuid, sizeof(r->level_uuid), "%.128s", value);
 		r->in = is_wanted ? CMQ_IN_LOG : CMQ_IN_OTHER;
@@ -199,7 +186,6 @@ int cmq_status(const char *uuid, struct cmq_status *status, struct cm_errmsg *er
 	int r = ctl_req_add(request, sizeof(request), "only", *reader.uuid ? reader.uuid : "-");
 
 	memset(status, 0, sizeof(*status));
-	status->has_passed_by = true;
 	return r ? r : call(request, cmq_reader_line, &reader, err);
 }
 
@@ -288,7 +274,7 @@ int cmq_preflight(const struct mir *mir, const struct mir_devs *devs,
 		r = ctl_req_add(request, sizeof(request), "type",
 				mir->has_log ? "clustered-disk" : "clustered-core");
 	mir_live_describe(mir, devs, MIR_CLIENT_STOCK, &live);
-	if (!r && live.legs.set.count && kabi_legs_print(&live.legs, legs))
+	if (!r && kabi_legs_print(&live.legs, legs))
 		r = ctl_req_add(request, sizeof(request), "leg_args", legs);
 	(void)snprintf(dev, sizeof(dev), "%u:%u", live.log.major, live.log.minor);
 	if (!r && mir->has_log)

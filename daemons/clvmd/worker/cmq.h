@@ -40,14 +40,11 @@ struct cmq_status {
 	bool has_failed_log;		/* for our node: the device, or a table that was told so */
 	uint32_t log_member_count;	/* nodes where it runs */
 	uint32_t log_member[CMQ_NODES_MAX];
-	bool has_failed_leg_anywhere;	/* on any of them */
 	/* of our own node */
 	bool needs_resume;		/* before recovery can go on (hazard L1) */
 	bool has_failed_leg;		/* its kernel told of a leg that failed */
 	bool needs_reload;		/* writes of its present table pass legs by: never resume it
 					 * unchanged; false from a cmirrord that does not say */
-	bool has_passed_by;		/* some went to the first leg alone, maybe; true from a
-					 * cmirrord that does not say */
 };
 
 /* @uuid of the log, or NULL for the node alone. */
@@ -84,9 +81,6 @@ struct cmq_watch {
 	/* A mirror wants a refresh on this node: it needs a resume, was refused one, or has lost a
 	 * leg or the log here, and holds writes until it has a new table. @uuid: of its log. */
 	void (*on_wish)(void *ctx, const char *uuid);
-	/* Is all of it in sync? Not called while a node has lost a leg or the log: then nobody can
-	 * tell what was so before. May be NULL. */
-	void (*on_level)(void *ctx, const char *uuid, bool is_synced);
 	/* Each log, with its members. May be NULL. */
 	void (*on_log)(void *ctx, const char *uuid, const struct cmq_status *status);
 	void *ctx;
@@ -102,7 +96,6 @@ struct cmq_reader {
 	const char *uuid;		/* NULL = any */
 	struct cmq_watch watch;
 	char level_uuid[129];		/* the log whose members come now */
-	bool has_failure;		/* on any of them */
 	enum { CMQ_AT_START, CMQ_IN_OTHER, CMQ_IN_NODE, CMQ_IN_LOG, CMQ_IN_MEMBER } in;
 	char member_log[129];
 	bool is_told;			/* the wish of this member line */

@@ -12,7 +12,7 @@
 int leg_io_read(struct mir_dev dev) CM_MUST_CHECK;
 /* Flushes its write cache. 0 or a negative errno. */
 int leg_io_flush(struct mir_dev dev) CM_MUST_CHECK;
-/* Log format 2: those of @legs whose data or log copy cannot be read. */
+/* Those of @legs whose data or log copy cannot be read. */
 uint32_t leg_io_unreadable(const struct mir_live *live, uint32_t legs);
 /* Writes the scratch block on the log copy of leg @nr. 0 or a negative errno. */
 int leg_io_write_scratch(const struct mirror_table *table, uint32_t nr) CM_MUST_CHECK;

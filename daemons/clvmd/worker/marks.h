@@ -13,7 +13,7 @@
 
 /* ---- marks_pending.c: the VGs to update ---- */
 
-/* The mirrors of a VG that run here with committed leg states. */
+/* The mirrors of a VG that run here with committed leg states, or await their marks. */
 struct running_mirrors {
 	uint32_t count;
 	struct stale_mirror mirror[CMQ_LOGS_MAX];
@@ -46,6 +46,8 @@ void marks_before_deactivation(const struct record *record);
 
 /* 0 or a negative errno. @problem gets a line for the journal, if there is one. */
 int marks_update(const char *vg, int timeout_s, struct cm_errmsg *problem);
+/* The same while writes wait for the marks, so they are not left to another node. */
+int marks_update_here(const char *vg, struct cm_errmsg *problem);
 /* This one does not block. */
 void marks_each_pending(void (*fn)(void *ctx, const char *vg), void *ctx);
 

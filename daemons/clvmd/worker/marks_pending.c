@@ -27,12 +27,6 @@
 #define COMMAND_S		600	/* from its check to its commit */
 #define DEACTIVATION_TIMEOUT_S	(20 + CHECKPOINT_ASK_S)
 
-static uint32_t legs_added(const struct cml_legs_status *status)
-{
-	return status->set.images & ~status->states.current & ~legs_behind(status) &
-	       ~leg_set_temporary(&status->set);
-}
-
 struct running_search {
 	const char *vg;
 	struct running_mirrors *running;
@@ -43,11 +37,8 @@ static bool states_take(const struct record *record, const struct cml_legs_statu
 {
 	memset(mirror, 0, sizeof(*mirror));	/* the padding is compared too */
 	record_lv_uuid(record->dm_uuid, mirror->lv_uuid);
-	mirror->set = status->set;
-	mirror->stale = legs_behind(status);
-	mirror->added = legs_added(status);
-	mirror->down = mirror->stale & ~status->states.live;
-	return !status->set.count || (status->states.gen && status->is_committed);
+	stale_mirror_fill(mirror, status);
+	return status->states.gen && (status->is_committed || status->marks_ask);
 }
 
 static void running_add(void *ctx, const struct record *record)
@@ -57,9 +48,11 @@ static void running_add(void *ctx, const struct record *record)
 	struct legs_report report;
 	struct cm_errmsg ignored;
 
-	if (record->phase == RECORD_ACTIVE && !strcmp(record->vg, search->vg) &&
+	/* A core log also asks while it starts, and then has the UUID of its LV. */
+	if (record->phase != RECORD_DOWN && !strcmp(record->vg, search->vg) &&
 	    running->count < CMQ_LOGS_MAX &&
-	    !legs_ctl_status(CMIRRORD_SOCKET, record->log_uuid, &report, &ignored) &&
+	    !legs_ctl_status(CMIRRORD_SOCKET, record->phase == RECORD_ACTIVE ? record->log_uuid :
+			     record->dm_uuid, &report, &ignored) &&
 	    states_take(record, &report.status, &running->mirror[running->count]))
 		running->count++;
 }
@@ -127,7 +120,7 @@ void marks_notice_change(const struct mir *mir)
 
 	if (vg_policy_of(mir_vg_tags(mir)).mirrors &&
 	    (legs_ctl_status(CMIRRORD_SOCKET, mir->log_uuid, &report, &ignored) ||
-	     legs_added(&report.status)))
+	     (leg_set_real(&report.status.set) & ~report.status.states.current)))
 		pending_add(mir->vg_name);
 }
 
@@ -203,6 +196,14 @@ int marks_add_absent(const char *vg, struct cm_errmsg *problem)
 	bool is_clean = false;
 
 	return update_run(vg, "force=absent", COMMAND_S, &is_clean, problem);
+}
+
+int marks_update_here(const char *vg, struct cm_errmsg *problem)
+{
+	bool is_clean = false;
+
+	pending_add(vg);
+	return update_run(vg, "alone=1", COMMAND_S, &is_clean, problem);
 }
 
 int marks_update(const char *vg, int timeout_s, struct cm_errmsg *problem)

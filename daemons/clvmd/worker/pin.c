@@ -29,7 +29,7 @@ void pin_release(const struct mir_live *live)
 {
 	struct cm_errmsg ignored;	/* a pin does not outlive cmirrord or the log */
 
-	if (live->legs.set.count)
+	if (live->is_ours)
 		(void)!legs_ctl_unpin(CMIRRORD_SOCKET, live->log_uuid, &ignored);
 }
 
@@ -170,7 +170,7 @@ int pin_prepare_resume(struct pin *pin, struct cm_errmsg *err)
 	struct dmdev_info info;
 	int r;
 
-	if (!live->legs.set.count)
+	if (!live->is_ours)	/* a linear LV */
 		return 0;
 	r = cmq_legs(live->log_uuid, live->leg, live->leg_count, err);
 	if (r)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * pin.h - the step between loading and resuming a table of log format 2: pin the log, wait until
+ * pin.h - the step between loading and resuming a mirror's table: pin the log, wait until
  * cmirrord admits this node, and load the layout that it gives (doc/internals/degraded.md).
  * For worker processes.
  */
@@ -29,7 +29,7 @@ struct pin {
 
 /*
  * The device must be suspended, or have no live table.
- * Returns 0 if the device may be resumed, which ends the pin; with a core log it does nothing.
+ * Returns 0 if the device may be resumed, which ends the pin.
  * Otherwise the log may stay pinned, and @err has a phrase for: -EUCLEAN (pin->refusal), -ENODEV
  * (this node reaches no current leg), -EAGAIN (timeout), -EIO, or an error of legs_ctl.h.
  */

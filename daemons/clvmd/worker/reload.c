@@ -105,7 +105,7 @@ static int table_replace(const struct reload *reload, bool is_repeated, struct c
 	struct target_status policies;
 	int r = mirror_table_read(reload->dm_uuid, &table, err);
 
-	if (r || !table.live.legs.set.count)
+	if (r || !table.live.is_ours)
 		return r;
 	target_status_by_uuid(reload->dm_uuid, &policies);
 	r = suspend(&pin, err);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * reload.h - suspends and resumes a mirror of log format 2 on this node, with the layout that
+ * reload.h - suspends and resumes a mirror on this node, with the layout that
  * cmirrord gives. It runs no LVM command and takes no cluster lock.
  *
  * A marker (record.h) exists from before the pin until after the resume. The monitor repeats

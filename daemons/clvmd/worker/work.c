@@ -75,14 +75,13 @@ static bool word_take(struct work *w, const char *key, const char *value)
 		bool *is_on;
 	} flag[] = {
 		{ "auto", &w->is_auto }, { "all", &w->is_all }, { "sync", &w->is_sync },
-		{ "alone", &w->is_alone },
-		{ "whole", &w->was_whole }, { "empty", &w->is_empty },
+		{ "alone", &w->is_alone }, { "empty", &w->is_empty },
 	};
 	const struct {
 		const char *key;
 		const char **text;
 	} text[] = { { "words", &w->words }, { "kind", &w->kind }, { "action", &w->action },
-		     { "limits", &w->limits }, { "lost", &w->lost }, { "missing", &w->missing } };
+		     { "limits", &w->limits }, { "missing", &w->missing }, { "older", &w->older } };
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(flag); i++) {
 		if (strcmp(key, flag[i].key))

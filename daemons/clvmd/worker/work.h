@@ -51,9 +51,8 @@ struct work {
 	struct lv_change change;
 	const char *missing;	/* disks that nodes do not see (work_disks.c); NULL: none */
 	const char *limits;	/* a list of device_limits.h, or NULL */
-	const char *lost;	/* parts that no node can read, the only ones to go; NULL: any */
 	bool has_doubt;		/* a node has said WORK_NOTE_DOUBT or WORK_NOTE_HANGING */
-	bool was_whole;		/* all was in sync until a part was lost */
+	const char *older;	/* a member of release 0.4.0; NULL or "" if there is none */
 	uint32_t view_count;			/* nodes with a clvmd; 0 = not told */
 	uint32_t view[CMQ_NODES_MAX];
 	struct work *next;	/* a further LV of a set, from the arguments after WORK_ARG_NEXT */
@@ -136,8 +135,8 @@ void work_disks_note(struct work *w);
  * -ENODEV with @err: a node does not see a disk of it. */
 int work_disks_check(const struct work *w, const struct mir *next, bool has_new,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
-/* Of a repair. -ENODEV with @err: the first leg is missing here, and another node sees it. */
-int work_disks_check_first(const struct work *w, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Of a repair: do all nodes agree whether they see the disks of @subs? 0, or -ENODEV with @err. */
+int work_disks_check_lost(const struct work *w, uint32_t subs, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * One operation at a time on one mirror of this node: take its lock file, which this process has
@@ -157,20 +156,6 @@ int work_check_view(const struct work *w, const struct cmq_status *s, struct cm_
 /* Likewise every node where the log runs that @s is of. */
 int work_check_log_members(const struct work *w, const struct cmq_status *s,
 			   struct cm_errmsg *err) CM_MUST_CHECK;
-
-/*
- * Read a block of each disk that the legs of a running mirror lie on, and its log, and call @failed
- * for the parts that do not answer. Reads may block for as long as the device likes. 0 or -ENOMEM.
- */
-int work_parts_read(const struct mir_live *live,
-		    void (*failed)(void *ctx, struct mir_dev dev, const char *dm_name, int r),
-		    void *ctx) CM_MUST_CHECK;
-/* Their device-mapper names, legs first, with a blank between two. */
-int work_parts_lost(const struct mir_live *live, char names[CVW_TEXT_BYTES]) CM_MUST_CHECK;
-/* The same of the parts whose disks lvm misses; nothing is read. */
-void work_parts_missing(const struct mir *mir, char names[CVW_TEXT_BYTES]);
-/* Does the first leg not answer? False without legs. */
-bool work_parts_first_fails(const struct mir_live *live);
 
 enum record_move move_state_of(const struct mir *mir);
 /* The record of an active mirror, as its metadata say; phase is the caller's. */

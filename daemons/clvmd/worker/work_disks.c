@@ -131,20 +131,21 @@ static bool misses_any(const char *entry, size_t len, const struct mir_sub *sub)
 	return false;
 }
 
-int work_disks_check_first(const struct work *w, struct cm_errmsg *err)
+/* What only some nodes miss is a path of theirs, and may be the others' only good copy. */
+int work_disks_check_lost(const struct work *w, uint32_t subs, struct cm_errmsg *err)
 {
-	const struct mir_sub *first = &w->mir->leg[0];
-	const char *end;
+	for (; subs && w->missing; subs &= subs - 1) {
+		const struct mir_sub *sub = mir_sub_at(w->mir, (uint32_t)__builtin_ctz(subs));
+		const char *end, *node[2] = { NULL, NULL };
 
-	if (!w->missing || w->mir->is_plain || mir_sub_is_complete(first))
-		return 0;
-	for (const char *at = w->missing; (end = strchr(at, ';')); at = end + 1) {
-		if (misses_any(at, (size_t)(end - at), first))
+		for (const char *at = w->missing; (end = strchr(at, ';')); at = end + 1)
+			node[misses_any(at, (size_t)(end - at), sub)] = at;
+		if (!node[false] || !node[true])
 			continue;
-		cm_err_set(err, "%.*s sees the first leg of %s/%s, which may be the only good one: "
-			   "bring its disk back here (if pvs still calls it missing: vgextend "
-			   "--restoremissing), or hide it from lvm there, too",
-			   (int)strcspn(at, " "), at, w->vg, w->lv);
+		cm_err_set(err, "%.*s sees the disk of %s/%s, which %.*s has lost: a leg or log is "
+			   "removed only when all nodes have lost it",
+			   (int)strcspn(node[false], " "), node[false], w->vg, sub->lv_name,
+			   (int)strcspn(node[true], " "), node[true]);
 		return -ENODEV;
 	}
 	return 0;

@@ -46,7 +46,7 @@ static int legs_change(const char *log_uuid, const char *action, struct cm_errms
 		return r;
 	legs = legs_parse(strchr(action, ','), &report.status.set);
 	if (!legs) {
-		cm_err_set(err, "it has a core log, or its legs have changed");
+		cm_err_set(err, "its legs have changed");
 		return -ESTALE;
 	}
 	if (action_is(action, "offline,"))

@@ -177,7 +177,9 @@ static void mirror_add(struct forecast *f, const json_t *source)
 	uint64_t without_log = doc_number(listed, "without_log");
 	uint64_t dropped = running ? 0 : doc_number(listed, "dropped");
 	struct survival_lv *lv = source_add(f, source, "mirror");
+	bool lacks_source = doc_flag(listed, "core_log");
 
+	lv->has_core_log = lacks_source;
 	for (size_t nr = 0; nr < json_array_size(legs); nr++, without_log >>= 1, dropped >>= 1) {
 		const json_t *leg = json_array_get(legs, nr);
 		struct survival_part *part;
@@ -186,8 +188,10 @@ static void mirror_add(struct forecast *f, const json_t *source)
 			continue;
 		part = part_add(f, lv->set, doc_get(leg, "pvs"));
 		part->has_data = !doc_is(leg, "role", "log");
-		part->has_log = !(without_log & 1);
 		part->is_current = is_in_state(leg, "current", "inactive", "unknown");
+		part->has_log = lv->has_core_log ? lacks_source && part->is_current :
+						   !(without_log & 1);
+		lacks_source &= !part->has_log;
 		part->is_dropped = (dropped & 1) ||
 				   is_in_state(leg, "failed", "offline", "diverged");
 	}
@@ -195,8 +199,6 @@ static void mirror_add(struct forecast *f, const json_t *source)
 	lv->is_unfinished = doc_flag(listed, "unfinished");
 	lv->is_unrecorded = doc_flag(doc_get(source, "log"), "unrecorded") ||
 			    is_unwitnessed(f, doc_get(source, "entry"));
-	lv->lacks_leg_states = doc_flag(listed, "core_log") ||
-			       doc_flag(doc_get(running, "live"), "format_1");
 }
 
 static void snapshot_add(struct forecast *f, const json_t *source)

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 # A disk dies for good in the middle of a change that is no repair. No writer sees an error, and
-# nothing is lost. A mirror that still has a current leg and a disk log resumes without the disk.
+# nothing is lost. A mirror that still has a current leg and its log resumes without the disk.
 # Any other waits for `lvconvert --repair`. Sourced first.
 . "$RIG_SRC/test/shell/lib/table.sh"
 

@@ -267,6 +267,9 @@ int move_job_abort(struct move_job *job, const struct opts *opts)
 	job->state = MOVE_FAILED;
 	if (mir->move ? mir_real_leg_count(mir) == 1 : mir->is_plain)
 		return layout_restore(job, is_live, opts);
+	if (mir->move && mir->move->has_failed)
+		(void)plain_run("lvchange", "--deltag=" MOVE_TAG_FAILED, job->lv.vg, job->lv.lv,
+				opts);
 	return plain_run("lvchange", job->lv.is_moving_plain ? "--deltag=" MOVE_TAG_PLAIN :
 							       "--deltag=" MOVE_TAG,
 			 job->lv.vg, job->lv.lv, opts);

@@ -142,7 +142,7 @@ static int lost_commit(struct convert *c, const struct repair *r, const struct n
 	struct lv_change change = {
 		.is_repair = true,
 		.is_replace = r->is_replace, .is_unasked = opts_has(c->opts, "usepolicies"),
-		.drops_first_leg = r->lost & 1, .is_test = opts_has(c->opts, "test"),
+		.is_test = opts_has(c->opts, "test"),
 	};
 	int rc;
 
@@ -248,7 +248,7 @@ static void result_print(const struct convert *c, const struct repair *r)
 
 struct failure {
 	char name[128];		/* of the node that the lines are about */
-	char node[128];		/* where a leg or the log has failed; "" = nowhere */
+	char node[128];		/* where the only log has failed; "" = nowhere */
 };
 
 static void status_line(void *ctx, const char *key, const char *value)
@@ -257,8 +257,7 @@ static void status_line(void *ctx, const char *key, const char *value)
 
 	if (!strcmp(key, "name"))
 		snprintf(f->name, sizeof(f->name), "%s", value);
-	if ((!strcmp(key, "leg_failed") || !strcmp(key, "log_failed")) && !strcmp(value, "1") &&
-	    *f->name && !*f->node)
+	if (!strcmp(key, "log_failed") && !strcmp(value, "1") && *f->name && !*f->node)
 		memcpy(f->node, f->name, sizeof(f->node));
 }
 

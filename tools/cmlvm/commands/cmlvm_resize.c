@@ -183,7 +183,8 @@ static bool outgrows_log(const char *command, const struct opts *opts, const str
 	struct lvm_size size;
 	bool is_too_large = false;
 
-	if (vg_lv_is_ours(lv) && !opts_has_any(opts, "test nolocking lockopt") &&
+	if (vg_lv_is_ours(lv) && !lv->is_core_log &&
+	    !opts_has_any(opts, "test nolocking lockopt") &&
 	    states_read(lv, opts, &states) == STOCK_OK && states.mir &&
 	    !log_check_room(states.mir, &ignored) &&
 	    resize_trial(command, opts, &size) == RESIZE_GROWS) {

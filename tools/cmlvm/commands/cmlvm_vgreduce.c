@@ -29,7 +29,7 @@ static int repair_need_find(const struct vg_lv *lv, const struct opts *opts, boo
 {
 	struct mirror_states states;
 	bool is_live = change_is_live(lv);
-	int code = is_live ? states_read_any(lv, opts, &states) : states_read(lv, opts, &states);
+	int code = states_read(lv, opts, &states);
 
 	if (is_live)
 		*is_needed = states.mir && leg_subs_missing(states.mir);

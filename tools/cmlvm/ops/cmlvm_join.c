@@ -128,13 +128,14 @@ bool join_is_allowed(const struct opts *opts)
 	       !settings_bool("global/test", false) && !precheck_dm_disabled_by(opts);
 }
 
-/* With a core log there is nothing to keep, and an activation would start a full copy. */
+/* A core log without stale marks has nothing to keep, and would start a full copy. */
 bool join_try(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct cm_errmsg ignored;
 
-	return lv->is_mirror && vg_lv_is_ours(lv) && !lv->is_active_here && !lv->is_core_log &&
-	       may_be_temporary(lv) && !hand_over_is_requested() && join_is_allowed(opts) &&
+	return lv->is_mirror && vg_lv_is_ours(lv) && !lv->is_active_here &&
+	       (!lv->is_core_log || lv->is_marked) && may_be_temporary(lv) &&
+	       !hand_over_is_requested() && join_is_allowed(opts) &&
 	       !join_end(opts, STOCK_OK) && !temporary_begin(lv, &ignored);
 }
 

@@ -55,7 +55,7 @@ bool partial_activation_is_refused(const struct opts *opts)
 static bool needs_all_pvs(const struct vg_lv *lv)
 {
 	return lv->lock == VG_LOCK_DLM && lv->is_vg_partial && !lv->is_active_here &&
-	       (!lv->is_mirror || lv->is_core_log || lv->has_snapshots);
+	       (!lv->is_mirror || lv->has_snapshots);
 }
 
 static bool has_returned_pv(const char *vg, const struct opts *opts)

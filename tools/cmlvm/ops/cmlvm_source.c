@@ -159,7 +159,7 @@ static int staying_commit(struct order *o, uint32_t leaving)
 	bool is_synced = vg_lv_sync(o->lv, &done, &all) && done == all;
 
 	o->first = leg_source_staying(leg_source_candidates(o->states.mir, view), leaving);
-	/* Without leg states, the lost sub-LVs must be removed before any other change. */
+	/* Without a record, the lost sub-LVs must be removed before any other change. */
 	if (!o->first || leg_view_lacks_log(view) ||
 	    (!view->states.gen && leg_subs_missing(o->states.mir)))
 		return STOCK_OK;

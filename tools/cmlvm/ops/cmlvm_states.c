@@ -48,7 +48,7 @@ static void marks_apply(const struct vg_lv *lv, const struct mir *mir, struct le
 int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
 {
 	*states = (struct mirror_states){ 0 };
-	return !lv->is_mirror || lv->is_core_log ? STOCK_OK : states_read_any(lv, opts, states);
+	return lv->is_mirror ? states_read_any(lv, opts, states) : STOCK_OK;
 }
 
 int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)

@@ -7,13 +7,13 @@
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
 struct mirror_states {
-	struct mir *mir; /* NULL with a core log or an unsupported shape; mir_free() it */
+	struct mir *mir; /* NULL with an unsupported shape; mir_free() it */
 	struct leg_view view;
 };
 
 /* Returns STOCK_OK, or an exit code after a message. */
 int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states);
-/* The same, but it also sets states->mir for a core log and for a linear LV. */
+/* The same, but it also sets states->mir for a linear LV. */
 int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states);
 
 /* May stock LVM run or change the mirror, trusting its first leg? If not, @err says why. */

@@ -15,11 +15,12 @@ finding_late_writes() {
 }
 
 finding_no_deadline() {
+	device_hang 2 b
+	bg 2 hung dd if=/dev/mapper/vg-data_mimage_1 of=/dev/null bs=4k count=1 iflag=direct
 	on 1 cmirrorctl policy vg --io-deadline 10
-	on 1 lvcreate -y -m1 --corelog -L 4M -n core vg
-	raised 'deadline does not apply: it has a core log'
-	advises 'lvconvert --mirrorlog mirrored'
-	on 1 lvconvert -y --mirrorlog mirrored vg/core
+	raised 'deadline does not apply: it cannot be set on a PV' 2
+	advises 'cmirrorctl leg offline'
+	on 2 dmsetup resume b
+	bg_wait hung
 	ended
-	on 1 lvremove -y vg/core
 }
