@@ -36,6 +36,12 @@ void vg_unlock(struct sim *s)
 
 /* ---- the worker ---- */
 
+/* Class "log" stops clvmd, as a core log has no other device to lose. */
+static bool is_stopped(const struct sim_node *nd)
+{
+	return nd->s->now_us < nd->log_fails_until_us;
+}
+
 static void dawdle(struct sim_th *th)
 {
 	struct sim *s = sim_th_node(th)->s;
@@ -149,7 +155,9 @@ static void worker(struct sim_th *th, void *arg)
 	struct cmn_event answer = { .type = CMN_EV_LEGS_MARKED, .id = status.marks_ask };
 	bool has_answer;
 
-	dawdle(th);
+	do
+		dawdle(th);
+	while (is_stopped(nd));
 	vg_lock(th);
 	if (!sim_mutant(s, MUT_STATES_BEFORE_LOCK, 1))
 		status = nd->legs;
@@ -174,8 +182,7 @@ void core_marks_watch(struct sim_node *nd)
 	struct sim *s = nd->s;
 	struct vg_metadata metadata;
 
-	/* Class "log" stops clvmd, as a core log has no other device to lose. */
-	if (nd->has_vg_worker || s->now_us < nd->log_fails_until_us ||
+	if (nd->has_vg_worker || is_stopped(nd) ||
 	    !(nd->mirror[0].is_used || nd->mirror[1].is_used))
 		return;
 	metadata = metadata_newest(s, arrays_readable(nd));

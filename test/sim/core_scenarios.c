@@ -111,9 +111,19 @@ static bool core_offline_kept(struct sim *s, uint32_t leg)
 	return true;
 }
 
+/* After a start, only the first leg is current, so no commit waits for a forgotten copy. */
+static bool core_orphaned_copy(struct sim *s)
+{
+	if (!deactivate(s))
+		return false;
+	s->degraded->copy_delay_us = sim_between(s, 3, 10) * US_S;
+	want_active(s, ALL_NODES);
+	return await(s, ALL_NODES, &tries, 0) && daemons_restart_in_copy(s);
+}
+
 bool core_restart(struct sim *s, uint32_t leg)
 {
-	switch (sim_rand(s, 7)) {
+	switch (sim_rand(s, 8)) {
 	case 0:
 		return core_start_without(s, leg);
 	case 1:
@@ -133,6 +143,8 @@ bool core_restart(struct sim *s, uint32_t leg)
 		return await_refusal(s, 0, LEG_REFUSAL_NO_WITNESS);
 	case 5:
 		return core_offline_kept(s, leg);
+	case 6:
+		return core_orphaned_copy(s);
 	default:
 		return core_first_leg_stale(s, ALL_NODES) &&
 		       (sim_chance(s, 2) || start_without(s, 0));
@@ -222,25 +234,49 @@ static bool core_start_given_up(struct sim *s)
 	return true;
 }
 
-/* Node 2 writes on without its cmirrord, while node 1 becomes the first member and loses a leg. */
+/* All daemons restart. One kernel goes on alone for long, while the other nodes lose a leg. */
 static bool core_unseen_kernel(struct sim *s, uint32_t leg)
 {
-	want_active(s, 2);
-	if (!await(s, ~2u, &leaves, 0))
+	uint32_t late = s->node->log->coordinator == 1 ? 2 : 1;	/* it has no oos lock */
+
+	daemons_restart(s, late, sim_between(s, 3, 20) * US_S);
+	daemons_restart(s, ~late, 0);
+	if (!pause_s(s, sim_between(s, 1, 8)))
 		return false;
-	daemon_restart(&s->node[1], sim_between(s, 3, 15) * US_S);
-	if (sim_chance(s, 2))
-		daemons_restart(s, ~2u, 0);
-	want_active(s, 3);
-	if (!linger(s))
-		return false;
-	array_lose(s, leg, 1);
+	array_lose(s, leg, ALL_NODES & ~late);
 	return pause_s(s, 15);
+}
+
+/* Node 2 is about to remove the mark of the rebuilt first leg when that leg fails again. */
+static bool core_slow_update(struct sim *s)
+{
+	uint64_t until_us;
+
+	host_offline(s->node, leg_bit(0));
+	if (!await_degraded(s, ALL_NODES, 0) || !await(s, ALL_NODES, &resumes, 0))
+		return false;
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		clvmd_stop(s, nr, HEAL_MAX_US);
+	host_online(s->node, leg_bit(0));
+	if (!await_healthy(s))
+		return false;
+	clvmd_stop(s, 1, 0);
+	until_us = s->now_us + PROGRESS_MAX_US;
+	while (!s->node[1].has_vg_worker && s->now_us < until_us)
+		if (!sim_run_until(s, s->now_us + US_MS / 2))
+			return false;
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		clvmd_stop(s, nr, nr == 1 ? HEAL_MAX_US : 0);
+	array_lose(s, 0, ALL_NODES);
+	if (!await_degraded(s, ALL_NODES, 0))
+		return false;
+	clvmd_stop(s, 1, 0);
+	return await(s, 2, &resumes, 0);
 }
 
 bool core_metadata(struct sim *s, uint32_t leg)
 {
-	switch (sim_rand(s, 6)) {
+	switch (sim_rand(s, 7)) {
 	case 0:
 		return core_loss_in_change(s, leg);
 	case 1:
@@ -251,6 +287,8 @@ bool core_metadata(struct sim *s, uint32_t leg)
 		return core_start_given_up(s);
 	case 4:
 		return core_unseen_kernel(s, leg);
+	case 5:
+		return core_slow_update(s);
 	default:
 		return marks_lag(s);
 	}

@@ -107,20 +107,12 @@ static const struct sim_legw *copy_in_flight(const struct sim *s)
 	return NULL;
 }
 
-/* All daemons restart during a slow copy between current legs; that of the copying node last. */
-static bool orphaned_copy(struct sim *s)
+/* All daemons restart during a slow copy; that of the copying node last. */
+bool daemons_restart_in_copy(struct sim *s)
 {
-	const uint8_t hot_region = 1;
-	struct cmn_event ev = { .type = CMN_EV_SUSPECT, .log = s->node->log, .buf = &hot_region,
-				.len_bytes = 1 };
 	uint64_t until_us = s->now_us + PROGRESS_MAX_US;
 	const struct sim_legw *copy;
-	struct cm_errmsg err;
 
-	if (cml_may_suspect(ev.log, &err))
-		return true;
-	s->degraded->copy_delay_us = 3 * US_S;
-	sim_host_event(s->node, &ev);
 	while (!(copy = copy_in_flight(s)) && s->now_us < until_us)
 		if (!sim_run_until(s, s->now_us + POLL_US))
 			return false;
@@ -131,6 +123,21 @@ static bool orphaned_copy(struct sim *s)
 	for (uint32_t nr = 0; nr < s->node_count; nr++)
 		daemon_restart(&s->node[nr], nr == copy->node ? sim_rand(s, 4 * US_S) : 0);
 	return true;
+}
+
+/* The copy is between current legs. */
+static bool orphaned_copy(struct sim *s)
+{
+	const uint8_t hot_region = 1;
+	struct cmn_event ev = { .type = CMN_EV_SUSPECT, .log = s->node->log, .buf = &hot_region,
+				.len_bytes = 1 };
+	struct cm_errmsg err;
+
+	if (cml_may_suspect(ev.log, &err))
+		return true;
+	s->degraded->copy_delay_us = 3 * US_S;
+	sim_host_event(s->node, &ev);
+	return daemons_restart_in_copy(s);
 }
 
 static bool all_have_witnessed(const struct sim *s, uint32_t leg)

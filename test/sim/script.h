@@ -41,6 +41,7 @@ bool start_without(struct sim *s, uint32_t leg);
 bool start_forced(struct sim *s, uint32_t leg);
 
 /* ---- scenarios.c: scripts for both kinds of log ---- */
+bool daemons_restart_in_copy(struct sim *s);
 bool restart_read_only(struct sim *s, uint32_t leg);
 bool marks_lag(struct sim *s);
 
