@@ -82,7 +82,6 @@ struct guard {
 	dev_t dev;			/* of the leg or log copy */
 	u32 deadline_s;
 	bool is_dropped;
-	bool is_given_up;		/* dropped by clvmd, in a mirror without leg states */
 	unsigned long written_at;	/* when it was last found not dropped */
 	unsigned long known_at;		/* until when its mirror has followed the cluster */
 	bool is_cut_off;		/* new I/O fails; read without a lock */

@@ -51,33 +51,23 @@ static int hold_set(struct guard_device *device, bool is_held)
 	return 0;
 }
 
-/* Parses "MAJOR:MINOR KEY=0|1". */
-static int setting_parse(const char __user *from, size_t len, const char *key, dev_t *dev,
-			 bool *is_set)
+/* Takes "MAJOR:MINOR held=0|1". */
+static ssize_t devices_write(struct file *file, const char __user *from, size_t len, loff_t *pos)
 {
-	char text[48] = "", name[16], rest;
-	unsigned int major, minor, value;
+	unsigned int major, minor, is_held;
+	char text[48] = "", rest;
+	dev_t dev;
+	int r;
 
 	if (len >= sizeof(text))
 		return -EINVAL;
 	if (copy_from_user(text, from, len))
 		return -EFAULT;
-	if (sscanf(text, "%u:%u %15[^=]=%u %c", &major, &minor, name, &value, &rest) != 4 ||
-	    strcmp(name, key) != 0 || value > 1)
+	if (sscanf(text, "%u:%u held=%u %c", &major, &minor, &is_held, &rest) != 3 || is_held > 1)
 		return -EINVAL;
-	*dev = MKDEV(major, minor);
-	*is_set = value;
-	return MAJOR(*dev) == major && MINOR(*dev) == minor ? 0 : -EINVAL;
-}
-
-static ssize_t devices_write(struct file *file, const char __user *from, size_t len, loff_t *pos)
-{
-	bool is_held;
-	dev_t dev;
-	int r = setting_parse(from, len, "held", &dev, &is_held);
-
-	if (r)
-		return r;
+	dev = MKDEV(major, minor);
+	if (MAJOR(dev) != major || MINOR(dev) != minor)
+		return -EINVAL;
 	mutex_lock(&cmk_mutex);
 	r = hold_set(guard_device_find(dev), is_held);
 	mutex_unlock(&cmk_mutex);
@@ -106,36 +96,6 @@ static int tables_show(struct seq_file *out, void *unused)
 	mutex_unlock(&cmk_mutex);
 	return 0;
 }
-
-static int tables_open(struct inode *inode, struct file *file)
-{
-	return single_open(file, tables_show, NULL);
-}
-
-/* A drop lasts as long as the table. */
-static ssize_t tables_write(struct file *file, const char __user *from, size_t len, loff_t *pos)
-{
-	struct guard *guard;
-	bool is_dropped;
-	dev_t dev;
-	int r = setting_parse(from, len, "dropped", &dev, &is_dropped);
-
-	if (r || !is_dropped)
-		return r ?: -EINVAL;
-	mutex_lock(&cmk_mutex);
-	hash_for_each_possible(guard_table, guard, by_dev, dev)
-		guard->is_given_up |= guard->dev == dev;
-	mutex_unlock(&cmk_mutex);
-	return (ssize_t)len;
-}
-
-static const struct proc_ops tables_ops = {
-	.proc_open = tables_open,
-	.proc_read = seq_read,
-	.proc_write = tables_write,
-	.proc_lseek = seq_lseek,
-	.proc_release = single_release,
-};
 
 static void write_show(struct seq_file *out, const struct guard_request *request)
 {
@@ -167,7 +127,7 @@ int guard_proc_register(void)
 {
 	proc_dir = proc_mkdir("cmirror-guard", NULL);
 	if (proc_dir && proc_create("devices", 0600, proc_dir, &devices_ops) &&
-	    proc_create("tables", 0600, proc_dir, &tables_ops) &&
+	    proc_create_single("tables", 0400, proc_dir, tables_show) &&
 	    proc_create_single("writes", 0400, proc_dir, writes_show))
 		return 0;
 	proc_remove(proc_dir);

@@ -116,7 +116,7 @@ static void mirror_review(struct cmk_log *log)
 	unsigned long nr;
 
 	spin_lock_irq(&log->lock);
-	if (cmk_has_leg_states(log) && cmk_written(log)) {
+	if (cmk_written(log)) {
 		for (nr = 0; nr < target->leg_count; nr++)
 			leg_review(log, BIT(nr), target->leg[nr].dev->bdev, &delays);
 		WRITE_ONCE(target->is_guarded, !!(delays.guarded & cmk_written(log)));
@@ -173,11 +173,8 @@ void guard_review(void)
 	had_devices = !list_empty(&guard_devices);
 	list_for_each_entry(device, &guard_devices, list)
 		age_update(device);
-	hash_for_each(guard_table, bucket, guard, by_dev) {
-		guard->is_dropped = guard->is_given_up;
-		if (guard->is_given_up)
-			guard->known_at = guard_ticks;
-	}
+	hash_for_each(guard_table, bucket, guard, by_dev)
+		guard->is_dropped = false;
 	list_for_each_entry(log, &cmk_logs, list)
 		mirror_review(log);
 	hash_for_each(guard_table, bucket, guard, by_dev) {

@@ -16,7 +16,7 @@ static unsigned long idle_word(const struct cmk_log *log, u64 i)
 	unsigned long idle = log->marks[i];
 
 	if (idle)
-		idle &= ~(log->dirty[i] | READ_ONCE(log->recent[i]) | log->failed[i]);
+		idle &= ~(log->dirty[i] | READ_ONCE(log->recent[i]));
 	if (idle && cmk_states_keep_marks(log))
 		idle &= ~READ_ONCE(log->used[i]);
 	return log->oos_durable ? idle : idle & ~log->oos[i];
@@ -78,7 +78,7 @@ bool cmk_batch_run(struct cmk_log *log)
 
 	while (slice_next(log, &lo, &hi)) {
 		cmk_clearing_begin(log, lo, hi);
-		if (log->batch_flushed && !log->flush_failed)
+		if (log->batch_flushed)
 			slice_clear(log, lo, hi, window);
 		was_written |= cmk_any_set(log->recent, lo, hi);
 		/* A write in flight may end after the next flush has begun. */

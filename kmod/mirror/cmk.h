@@ -13,7 +13,7 @@
  *	cmk_nl.c	commands of the daemon; cmk_tell.c what it is told
  *	inflight.c	the target's writes in flight, per CPU
  *	io_worker.c	the workqueue on which a log may block
- *	leg_states.c	which legs are written and read (log format 2)
+ *	leg_states.c	which legs are written and read
  *	log_devices.c	the devices that hold the log
  *	mark_ahead.c	dirty bits that are set before they are needed
  *	membership.c	whether cmirrord has acted on the last membership change
@@ -100,7 +100,7 @@ struct cmk_page {
 
 /* Masks of legs. The first three and io_gen are also read without the lock. */
 struct cmk_leg_states {
-	u32 written;		/* 0 until cmirrord has sent the states; all with log format 1 */
+	u32 written;		/* 0 until cmirrord has sent the states */
 	u32 readable;		/* CMIRROR_A_CURRENT; "current" is a macro in the kernel */
 	u32 failed;		/* of written */
 	s32 error[CMK_LEGS_MAX];	/* of failed: the negative errno, or 0 if unknown */
@@ -182,8 +182,8 @@ struct cmk_log {
 	struct cmk_inflight __percpu *inflight;
 	struct cmk_io_worker *io_worker;
 	u32 copies_max;
-	u32 data_legs;			/* mask; 0 with log format 1 */
-	unsigned long log_legs;		/* mask of dev[]; format 1 has its log at 0 */
+	u32 data_legs;			/* mask */
+	unsigned long log_legs;		/* mask of dev[]; 0: core */
 	struct cmk_bdev dev[CMK_LEGS_MAX];
 	char dev_name[16];		/* "major:minor"; "": core */
 	char uuid[CMIRROR_UUID_BYTES];
@@ -222,7 +222,6 @@ struct cmk_log {
 	unsigned long *copying;		/* regions in assigned[] */
 	unsigned long *dirty;		/* had a write in flight at cmk_dirty_refresh() */
 	unsigned long *recent;		/* marked or written since the last batch of clears */
-	unsigned long *failed;		/* a write failed there; until FAILED_DONE */
 	unsigned long *voids;		/* a write has waited there for as long as it must */
 
 	spinlock_t lock ____cacheline_aligned_in_smp;	/* see above */
@@ -241,7 +240,6 @@ struct cmk_log {
 	unsigned long batch_due;	/* jiffies */
 	bool batch_flushing;
 	bool batch_flushed;		/* its marks go at batch_due */
-	bool flush_failed;		/* no mark goes any more (cmk_clerk.c) */
 	u64 flush_id;			/* asked for by the daemon; 0 = none */
 	u64 flushing_id;		/* of these: the running one is for it */
 	u64 flushed_id;			/* told */
@@ -305,7 +303,7 @@ sector_t cmk_log_sectors(const struct cmk_log *log);	/* of the smallest written 
 void cmk_states_reset(struct cmk_log *log);
 /* Takes written, readable, joining, keep_marks, tick_done and barrier from @to. */
 void cmk_states_set(struct cmk_log *log, const struct cmk_leg_states *to, u32 retry);
-void cmk_states_fail(struct cmk_log *log, u32 legs);	/* does nothing with log format 1 */
+void cmk_states_fail(struct cmk_log *log, u32 legs);
 /* The same for one leg, whose error is known. */
 void cmk_states_fail_with(struct cmk_log *log, u32 leg_nr, blk_status_t status);
 void cmk_states_check_older_io(struct cmk_log *log);	/* for joining legs and the barrier */
@@ -358,8 +356,6 @@ int cmk_answer(struct cmk_log *log, u32 ask, int error);
 int cmk_maps_create(struct cmk_log *log);
 void cmk_maps_destroy(struct cmk_log *log);
 void cmk_oos_change(struct cmk_log *log, u8 op, u64 first, const u8 *bits, u32 bytes);
-/* Without leg states: a write or a copy has failed on a leg. */
-void cmk_failed(struct cmk_log *log, u64 region);
 void cmk_frozen_change(struct cmk_log *log, u64 lo, u64 hi, bool is_frozen);
 void cmk_mode_change(struct cmk_log *log, u8 mode);
 /* Does a freeze or the mode hold a write? The target is woken when that may have changed. */
@@ -405,22 +401,16 @@ u32 cmk_work_skipped_legs(struct cmk_log *log, u64 region);	/* which is being co
 void cmk_work_stop(struct cmk_log *log, u64 region);
 /* It was handed out, and is not any more. */
 void cmk_work_done(struct cmk_log *log, u64 region, bool ok);
-/* It is not copied, even if it was told so: a write has failed there since. */
-void cmk_claims_spoil(struct cmk_log *log, u64 region);
 void cmk_claims_look(struct cmk_log *log);
 
 /* ---- cmk_clerk.c ---- */
 void cmk_clerk(struct work_struct *work);
 void cmk_clerk_wake(struct cmk_log *log);	/* any context */
-/* Under log->lock. A leg may have lost its cache: no mark goes any more. */
-void cmk_flush_failed(struct cmk_log *log);
 /* The daemon has heard NEWS, has asked, and could not be answered: it hears them again, soon. */
 void cmk_news_again(struct cmk_log *log);
 /* Under log->lock. The daemon shall hear of it; also if it has been told of an older one. */
 void cmk_ask(struct cmk_log *log, u32 ask);
 void cmk_ask_over(struct cmk_log *log, u32 ask);
-/* Some have left @map, of which a message lists CMIRROR_LIST_MAX: what is left is told anew. */
-void cmk_ask_rest(struct cmk_log *log, u32 ask, const unsigned long *map);
 
 /* ---- cmk_legs.c ---- */
 /* Open the mirror's legs. NULL or ERR_PTR. */
@@ -476,12 +466,6 @@ static inline bool cmk_is_live(const struct cmk_log *log)
 	return log->state == CMIRROR_RUNNING || log->state == CMIRROR_PRESUSPENDED;
 }
 
-/* Log format 2. */
-static inline bool cmk_has_leg_states(const struct cmk_log *log)
-{
-	return log->data_legs;
-}
-
 /* The legs that a write must reach. */
 static inline u32 cmk_written(const struct cmk_log *log)
 {
@@ -494,7 +478,7 @@ static inline u32 cmk_writable(const struct cmk_log *log)
 	return cmk_written(log) & ~READ_ONCE(log->states.failed);
 }
 
-/* Log format 2: the current data legs that work on this node. */
+/* The current data legs that work on this node. */
 static inline u32 cmk_readable(const struct cmk_log *log)
 {
 	u32 legs = READ_ONCE(log->states.readable) & ~READ_ONCE(log->states.failed);

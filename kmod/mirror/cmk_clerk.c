@@ -10,13 +10,10 @@
  * since the end of the last batch, so what is neither dirty nor recent at t1 was idle at t0 and
  * ever since. A mark of a region out of sync stays until the bit that says so is durable.
  *
- * A disk that could not write what its cache held says so once. t0: our flush fails; t1: the next
- * one succeeds, and the marks would go; t2: the legs differ, and nothing says so. So none goes
- * after t0, and it counts as a failed write: a new table comes, and what is marked then is copied.
- *
- * With log format 2 a failed flush fails the leg instead. The disk may have reported its loss to
- * another node, so after a good flush the marks wait for a tick, which every node acknowledges only
- * when it has reported its errors (doc/internals/write-caches.md).
+ * A disk that could not write what its cache held says so once, so a failed flush fails the leg.
+ * The disk may have reported its loss to another node, so after a good flush the marks wait for a
+ * tick, which every node acknowledges only when it has reported its errors
+ * (doc/internals/write-caches.md).
  */
 #include "mirror/cmk.h"
 
@@ -50,16 +47,6 @@ void cmk_ask_over(struct cmk_log *log, u32 ask)
 	log->told &= ~ask;
 }
 
-void cmk_ask_rest(struct cmk_log *log, u32 ask, const unsigned long *map)
-{
-	if (!(log->ask & ask))
-		return;
-	if (find_first_bit(map, log->region_count) >= log->region_count)
-		cmk_ask_over(log, ask);
-	else
-		cmk_ask(log, ask);
-}
-
 /* ---- lazy clears ---- */
 
 static void batch_next(struct cmk_log *log)
@@ -75,8 +62,8 @@ static bool batch_begin(struct cmk_log *log)
 {
 	bool is_wanted;
 
-	if (log->batch_flushing || !cmk_is_live(log) || log->log_failed || log->flush_failed ||
-	    !log->mark_count || log->batch_flushed || log->ask & CMIRROR_ASK_TICK_NOW ||
+	if (log->batch_flushing || !cmk_is_live(log) || log->log_failed || !log->mark_count ||
+	    log->batch_flushed || log->ask & CMIRROR_ASK_TICK_NOW ||
 	    time_before(jiffies, log->batch_due))
 		return false;
 	if (cmk_scatter_postpones_batch(log)) {
@@ -118,21 +105,9 @@ static void batch_continue(struct cmk_log *log)
 
 /* ---- flushes of the legs ---- */
 
-void cmk_flush_failed(struct cmk_log *log)
-{
-	u64 region = find_first_bit(log->marks, log->region_count);
-
-	if (cmk_has_leg_states(log) || log->flush_failed || region >= log->region_count)
-		return;
-	log->flush_failed = true;
-	cmk_failed(log, region);
-}
-
 static void flush_end(struct cmk_log *log, int error)
 {
-	if (error && error != -ENXIO)	/* else there are no legs any more */
-		cmk_flush_failed(log);
-	if (log->batch_flushing && !error && cmk_has_leg_states(log))
+	if (log->batch_flushing && !error)
 		batch_delay(log);
 	else if (log->batch_flushing)
 		batch_end(log, error);
@@ -228,8 +203,8 @@ static unsigned long next_run(struct cmk_log *log, bool news_again)
 	if (cmk_pages_retry(log, &when))
 		soonest(&next, when);
 	/* A flush that runs wakes the clerk when it ends; without a log no mark can go. */
-	if (cmk_is_live(log) && log->mark_count && !log->log_failed && !log->flush_failed &&
-	    !log->batch_flushing && !log->flushing_id && !(log->ask & CMIRROR_ASK_TICK_NOW))
+	if (cmk_is_live(log) && log->mark_count && !log->log_failed && !log->batch_flushing &&
+	    !log->flushing_id && !(log->ask & CMIRROR_ASK_TICK_NOW))
 		soonest(&next, log->batch_due);
 	spin_unlock_irq(&log->lock);
 	return next;

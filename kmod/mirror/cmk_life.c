@@ -207,10 +207,7 @@ void cmk_withdraw(struct cmk_log *log)
 
 /* ---- resume ---- */
 
-/*
- * Nothing is known: all out of sync, until the daemon has said more. Only what has failed is kept,
- * because the daemon may not have heard of it.
- */
+/* Nothing is known: all out of sync, until the daemon has said more. */
 static void maps_forget(struct cmk_log *log)
 {
 	u64 count = log->region_count;
@@ -241,7 +238,6 @@ static void forget(struct cmk_log *log)
 	log->mode = CMIRROR_MODE_NONE;
 	log->has_held = false;
 	log->log_failed = false;
-	log->flush_failed = false;
 	log->flush_id = 0;
 	log->flushing_id = 0;
 	log->flushed_id = 0;
@@ -249,8 +245,6 @@ static void forget(struct cmk_log *log)
 	log->batch_flushed = false;
 	log->ask = 0;
 	log->told = 0;
-	if (find_first_bit(log->failed, log->region_count) < log->region_count)
-		cmk_ask(log, CMIRROR_ASK_FAILED);
 }
 
 static int legs_set(struct cmk_log *log)

@@ -2,8 +2,7 @@
 /*
  * cmk_map.c - which regions are out of sync, which are frozen, and which writes wait.
  *
- * Hot I/O reads oos, frozen and the mode without the lock, so each word changes in one store. A
- * region in log->failed is always out of sync.
+ * Hot I/O reads oos, frozen and the mode without the lock, so each word changes in one store.
  */
 #include <linux/mm.h>
 
@@ -17,8 +16,8 @@ static unsigned long *map_create(const struct cmk_log *log)
 int cmk_maps_create(struct cmk_log *log)
 {
 	unsigned long **map[] = {
-		&log->oos, &log->frozen, &log->marks, &log->dirty, &log->recent, &log->failed,
-		&log->voids, &log->durable, &log->copying, &log->used,
+		&log->oos, &log->frozen, &log->marks, &log->dirty, &log->recent, &log->voids,
+		&log->durable, &log->copying, &log->used,
 	};
 	int i;
 
@@ -37,7 +36,6 @@ void cmk_maps_destroy(struct cmk_log *log)
 	kvfree(log->marks);
 	kvfree(log->dirty);
 	kvfree(log->recent);
-	kvfree(log->failed);
 	kvfree(log->voids);
 	kvfree(log->durable);
 	kvfree(log->copying);
@@ -54,7 +52,6 @@ static void held_wake(struct cmk_log *log)
 	cmk_target_wake(log);
 }
 
-/* What has failed here is out of sync, whatever is said before the daemon has heard of it. */
 static void byte_change(struct cmk_log *log, u8 op, u64 first, u8 byte)
 {
 	u32 i = BIT_WORD(first), shift = first % BITS_PER_LONG;
@@ -68,7 +65,6 @@ static void byte_change(struct cmk_log *log, u8 op, u64 first, u8 byte)
 		word &= ~named;
 	else
 		word = (word & ~covered) | named;
-	word |= log->failed[i];
 	log->oos_count -= hweight_long(log->oos[i]);
 	log->oos_count += hweight_long(word);
 	WRITE_ONCE(log->oos[i], word);
@@ -100,16 +96,6 @@ void cmk_mode_change(struct cmk_log *log, u8 mode)
 		return;
 	WRITE_ONCE(log->mode, mode);
 	held_wake(log);
-}
-
-void cmk_failed(struct cmk_log *log, u64 region)
-{
-	if (!test_and_set_bit(region, log->oos))
-		log->oos_count++;
-	log->oos_durable = false;
-	__set_bit(region, log->failed);
-	cmk_claims_spoil(log, region);
-	cmk_ask(log, CMIRROR_ASK_FAILED);
 }
 
 /* ---- writes ---- */

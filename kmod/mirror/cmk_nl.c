@@ -12,10 +12,10 @@
 #include "mirror/cmk.h"
 
 #define HEAD_BYTES	192u	/* of an answer with a few numbers */
-/* Each claim and freeze has its bits, three attributes and a number; each list its regions. */
+/* Each claim and freeze has its bits, three attributes and a number. The voids follow. */
 #define GET_BYTES	(HEAD_BYTES + sizeof(struct cmirror_stats) + \
 			 (CMIRROR_CLAIMS + CMIRROR_FREEZES) * (CMK_CLAIM_BYTES + 48u) + \
-			 2u * (CMIRROR_LIST_MAX * sizeof(u64) + NLA_HDRLEN))
+			 CMIRROR_LIST_MAX * sizeof(u64) + NLA_HDRLEN)
 
 static u32 daemon_port;		/* under cmk_mutex; read without */
 
@@ -220,9 +220,7 @@ static int do_mode(struct genl_info *info, struct cmk_log *log)
 	cmk_mode_change(log, nla_get_u8(info->attrs[CMIRROR_A_MODE]));
 	/* A read that sees this also sees the out-of-sync bits pushed before it. */
 	smp_store_release(&log->may_balance, balance && nla_get_u8(balance));
-	/* What has failed here the daemon has not on disk, or has not heard of when it said so. */
-	log->oos_durable = nla_get_u8(info->attrs[CMIRROR_A_OOS_DURABLE]) &&
-			   find_first_bit(log->failed, log->region_count) >= log->region_count;
+	log->oos_durable = nla_get_u8(info->attrs[CMIRROR_A_OOS_DURABLE]);
 	spin_unlock_irq(&log->lock);
 	return 0;
 }
@@ -358,20 +356,6 @@ static int do_flush(struct genl_info *info, struct cmk_log *log)
 	return 0;
 }
 
-static int do_failed_done(struct genl_info *info, struct cmk_log *log)
-{
-	u64 region;
-	int r = region_get(info, log, &region);
-
-	if (r)
-		return r;
-	spin_lock_irq(&log->lock);
-	__clear_bit(region, log->failed);
-	cmk_ask_rest(log, CMIRROR_ASK_FAILED, log->failed);
-	spin_unlock_irq(&log->lock);
-	return 0;
-}
-
 static bool states_are_valid(const struct cmk_log *log, const struct cmk_leg_states *states)
 {
 	return !(states->written & ~(log->data_legs | log->log_legs)) &&
@@ -449,7 +433,6 @@ static int fill_marks(struct sk_buff *skb, struct genl_info *info, struct cmk_lo
 {
 	u64 first = get_u64(info, CMIRROR_A_FIRST), i;
 	u64 count = min(get_u64(info, CMIRROR_A_COUNT), log->region_count - first);
-	const unsigned long *marks = cmk_has_leg_states(log) ? log->used : log->marks;
 	u32 bytes = DIV_ROUND_UP(count, 8);
 	struct nlattr *attr;
 	u8 *bits;
@@ -463,8 +446,8 @@ static int fill_marks(struct sk_buff *skb, struct genl_info *info, struct cmk_lo
 	bits = nla_data(attr);
 	memset(bits, 0, bytes);
 	spin_lock_irq(&log->lock);
-	for (i = find_next_bit(marks, first + count, first); i < first + count;
-	     i = find_next_bit(marks, first + count, i + 1))
+	for (i = find_next_bit(log->used, first + count, first); i < first + count;
+	     i = find_next_bit(log->used, first + count, i + 1))
 		cmk_bit_put(bits, i - first);
 	spin_unlock_irq(&log->lock);
 	return 0;
@@ -533,7 +516,6 @@ static cmk_do_fn *const commands[CMIRROR_CMD_MAX + 1] = {
 	[CMIRROR_CMD_CLAIM_CUT] = do_claim_cut,
 	[CMIRROR_CMD_CLAIM_END] = do_claim_end,
 	[CMIRROR_CMD_FLUSH] = do_flush,
-	[CMIRROR_CMD_FAILED_DONE] = do_failed_done,
 	[CMIRROR_CMD_MARKS_GET] = do_marks_get,
 	[CMIRROR_CMD_LEGS] = do_legs,
 };
@@ -615,10 +597,8 @@ static int released(struct notifier_block *nb, unsigned long event, void *data)
 		log->told = 0;	/* the next one has heard nothing */
 		WRITE_ONCE(log->may_balance, false);
 		cmk_mode_change(log, min_t(u8, log->mode, CMIRROR_MODE_IN_SYNC));
-		if (cmk_has_leg_states(log)) {
-			cmk_claims_stop(log);
-			cmk_target_wake(log);
-		}
+		cmk_claims_stop(log);
+		cmk_target_wake(log);
 		spin_unlock_irq(&log->lock);
 	}
 	cmk_membership_unwatch();
@@ -646,7 +626,6 @@ static const struct genl_small_ops ops[] = {
 	CMK_OP(CLAIM_CUT),
 	CMK_OP(CLAIM_END),
 	CMK_OP(FLUSH),
-	CMK_OP(FAILED_DONE),
 	CMK_OP(MARKS_GET),
 	CMK_OP(WATCH),
 	CMK_OP(LEGS),

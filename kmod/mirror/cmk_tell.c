@@ -126,28 +126,18 @@ static int put_claims(struct sk_buff *skb, const struct cmk_log *log)
 }
 
 /* The first CMIRROR_LIST_MAX: when they are dealt with, GET tells the next. */
-static int put_list(struct sk_buff *skb, const struct cmk_log *log, int attr,
-		    const unsigned long *map)
+static int put_voids(struct sk_buff *skb, const struct cmk_log *log)
 {
 	u64 r, list[CMIRROR_LIST_MAX];
 	int n = 0;
 
-	for (r = find_first_bit(map, log->region_count);
+	if (!(log->ask & CMIRROR_ASK_VOID))
+		return 0;
+	for (r = find_first_bit(log->voids, log->region_count);
 	     r < log->region_count && n < CMIRROR_LIST_MAX;
-	     r = find_next_bit(map, log->region_count, r + 1))
+	     r = find_next_bit(log->voids, log->region_count, r + 1))
 		list[n++] = r;
-	return n ? nla_put(skb, attr, n * sizeof(*list), list) : 0;
-}
-
-static int put_lists(struct sk_buff *skb, const struct cmk_log *log)
-{
-	int r = 0;
-
-	if (log->ask & CMIRROR_ASK_VOID)
-		r = put_list(skb, log, CMIRROR_A_VOIDS, log->voids);
-	if (!r && log->ask & CMIRROR_ASK_FAILED)
-		r = put_list(skb, log, CMIRROR_A_FAILED, log->failed);
-	return r;
+	return n ? nla_put(skb, CMIRROR_A_VOIDS, n * sizeof(*list), list) : 0;
 }
 
 static int put_flushed(struct sk_buff *skb, const struct cmk_log *log)
@@ -170,12 +160,11 @@ static int put_state(struct sk_buff *skb, struct cmk_log *log)
 	    nla_put_u64_64bit(skb, CMIRROR_A_COUNT, log->mark_count, CMIRROR_A_PAD) ||
 	    nla_put(skb, CMIRROR_A_STATS, sizeof(log->stats), &log->stats))
 		return -EMSGSIZE;
-	if (cmk_has_leg_states(log) &&
-	    (nla_put_u32(skb, CMIRROR_A_FAILED_LEGS, log->states.failed) ||
-	     nla_put(skb, CMIRROR_A_LEG_ERRORS, sizeof(log->states.error), log->states.error) ||
-	     nla_put_u64_64bit(skb, CMIRROR_A_TICK, log->states.tick_asked, CMIRROR_A_PAD) ||
-	     nla_put_u64_64bit(skb, CMIRROR_A_BARRIER, passed, CMIRROR_A_PAD) ||
-	     nla_put_u32(skb, CMIRROR_A_JOINED_LEGS, log->states.joined)))
+	if (nla_put_u32(skb, CMIRROR_A_FAILED_LEGS, log->states.failed) ||
+	    nla_put(skb, CMIRROR_A_LEG_ERRORS, sizeof(log->states.error), log->states.error) ||
+	    nla_put_u64_64bit(skb, CMIRROR_A_TICK, log->states.tick_asked, CMIRROR_A_PAD) ||
+	    nla_put_u64_64bit(skb, CMIRROR_A_BARRIER, passed, CMIRROR_A_PAD) ||
+	    nla_put_u32(skb, CMIRROR_A_JOINED_LEGS, log->states.joined))
 		return -EMSGSIZE;
 	if (log->ask & CMIRROR_ASK_REGION &&
 	    nla_put_u64_64bit(skb, CMIRROR_A_REGION, log->wanted_region, CMIRROR_A_PAD))
@@ -196,7 +185,7 @@ int cmk_tell_all(struct sk_buff *skb, struct cmk_log *log)
 	if (!r)
 		r = put_claims(skb, log);
 	if (!r)
-		r = put_lists(skb, log);
+		r = put_voids(skb, log);
 	if (!r)
 		r = put_flushed(skb, log);
 	spin_unlock_irq(&log->lock);

@@ -86,6 +86,17 @@ static void region_thaw(struct cmk_log *log, struct cmk_freeze *freeze, u64 regi
 		cmk_frozen_change(log, region, region + 1, false);
 }
 
+/* A message lists only CMIRROR_LIST_MAX voids, so those that are left are told anew. */
+static void voids_retell(struct cmk_log *log)
+{
+	if (!(log->ask & CMIRROR_ASK_VOID))
+		return;
+	if (cmk_any_set(log->voids, 0, log->region_count))
+		cmk_ask(log, CMIRROR_ASK_VOID);
+	else
+		cmk_ask_over(log, CMIRROR_ASK_VOID);
+}
+
 /* Of a claim of this node: it is copied in vain from now on. */
 static void claim_region_out(struct cmk_log *log, u64 id, u64 region)
 {
@@ -116,7 +127,7 @@ void cmk_thaw(struct cmk_log *log, u64 id, const u64 *region)
 		if (!any_told(log))
 			cmk_ask_over(log, CMIRROR_ASK_FROZEN);
 	}
-	cmk_ask_rest(log, CMIRROR_ASK_VOID, log->voids);
+	voids_retell(log);
 }
 
 static bool is_quiet(const struct cmk_log *log, const struct cmk_freeze *freeze)
@@ -133,7 +144,7 @@ static void freeze_tell(struct cmk_log *log, struct cmk_freeze *freeze)
 		cmk_bit_put(freeze->written, r - freeze->lo);
 		region_thaw(log, freeze, r);
 	}
-	cmk_ask_rest(log, CMIRROR_ASK_VOID, log->voids);
+	voids_retell(log);
 	freeze->is_told = true;
 	cmk_ask(log, CMIRROR_ASK_FROZEN);
 }
@@ -317,22 +328,6 @@ void cmk_claims_stop(struct cmk_log *log)
 	for (i = 0; i < CMIRROR_CLAIMS; i++)
 		if (log->claim[i].id)
 			cmk_claim_cut(log, log->claim[i].id, log->claim[i].lo);
-}
-
-void cmk_claims_spoil(struct cmk_log *log, u64 region)
-{
-	int i;
-
-	for (i = 0; i < CMIRROR_CLAIMS; i++) {
-		struct cmk_claim *claim = &log->claim[i];
-		u64 at = region - claim->lo;
-
-		if (!claim->id || region < claim->lo || region >= claim->hi)
-			continue;
-		cmk_bit_put(claim->out, at);
-		claim->copied[at / 8] &= ~(1 << at % 8);
-	}
-	cmk_claims_look(log);
 }
 
 /* Tells of each claim of which nothing is left. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * leg_states.c - the leg states of log format 2 (CMIRROR_CMD_LEGS). All of it runs under log->lock.
+ * leg_states.c - the leg states (CMIRROR_CMD_LEGS). All of it runs under log->lock.
  *
  * The module never drops a leg by itself. It reports errors, and whatever missed a leg waits until
  * cmirrord either drops that leg or has it tried again.
@@ -11,8 +11,6 @@ void cmk_states_reset(struct cmk_log *log)
 {
 	log->states = (struct cmk_leg_states){ .io_gen = log->states.io_gen, .tick_asked = 1 };
 	cmk_ask_over(log, CMIRROR_ASK_BARRIER);
-	if (!cmk_has_leg_states(log))
-		log->states.written = BIT(CMK_LEGS_MAX) - 1;
 }
 
 bool cmk_states_await_tick(const struct cmk_log *log)
@@ -94,7 +92,7 @@ void cmk_states_fail(struct cmk_log *log, u32 legs)
 	u32 nr;
 
 	legs &= states->written & ~states->failed;
-	if (!legs || !cmk_has_leg_states(log))
+	if (!legs)
 		return;
 	for (nr = 0; nr < CMK_LEGS_MAX; nr++)
 		if (legs & BIT(nr))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * log_devices.c - the devices that hold the log: one with format 1, the list logs= with format 2.
+ * log_devices.c - the devices that hold the copies of a disk log, which logs= lists.
  * cmirrord checks the arguments that the module does not need.
  */
 #include "mirror/cmk.h"
@@ -88,20 +88,18 @@ int cmk_log_devices_open(struct cmk_log *log, const char *name, unsigned int arg
 {
 	const char *images = value_of("images=", argc, argv), *ids = value_of("ids=", argc, argv);
 	const char *logs = value_of("logs=", argc, argv);
-	dev_t dev = 0;
 	u32 count;
 
 	if (name) {
+		dev_t dev = 0;
 		int r = dev_parse(name, &dev) ? 0 : lookup_bdev(name, &dev);
 
 		if (r)
 			return open_failed(log, name, r);
 		format_dev_t(log->dev_name, dev);
 	}
-	if (!images && !ids && !logs)
-		return name ? copy_open(log, 0, dev, name) : 0;
 	if (!images || !ids || !logs)
-		return refuse(log, "Leg states require images=, ids= and logs=");
+		return refuse(log, "The table has no leg states: it needs images=, ids= and logs=");
 	if (value_of("layout=", argc, argv))
 		return refuse(log, "layout= is only for dm-log-userspace");
 	if (kstrtou32(images, 10, &count) || count < 2 || count >= CMK_LEGS_MAX)

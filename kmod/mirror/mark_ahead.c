@@ -27,9 +27,6 @@ static u64 window_regions(const struct cmk_log *log)
 	u64 sectors = (u64)READ_ONCE(mark_ahead_mib) << (20 - SECTOR_SHIFT);
 	u64 regions = sectors >> ilog2(log->region_sect);
 
-	/* With log format 1, unused bits widen what is unreadable while the first leg is down. */
-	if (!cmk_has_leg_states(log))
-		return 1;
 	regions = min(regions, log->region_count / WINDOWS_MIN);
 	regions = clamp_t(u64, regions, 1, CMK_WINDOW_REGIONS_MAX);
 	return rounddown_pow_of_two(regions);

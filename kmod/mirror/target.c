@@ -183,7 +183,7 @@ static int target_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 	target->had_nowait = CMK_TARGET_NOWAIT && bdev_nowait(disk_of(ti)->part0);
 	ti->num_flush_bios = 1;
 	/* A leg that is missing now may return with a write cache. */
-	ti->flush_supported = cmk_has_leg_states(target->log);
+	ti->flush_supported = true;
 	ti->num_discard_bios = 1;
 	ti->num_write_zeroes_bios = 1;
 	ti->per_io_data_size = sizeof(struct target_io) + target->leg_count * sizeof(struct bio);

@@ -41,19 +41,6 @@
 #define TARGET_BAD_RANGES	8	/* per leg; a later read finds the others again */
 #define DISCARD_ZONES		8	/* per leg; others are tested again */
 #define DISCARD_MARKER		0xa5
-#define TARGET_PRIMARY		0	/* log format 1: the leg that is right where legs differ */
-
-/*
- * The worst error since the table was loaded. From LEG_SYNC_FAILED on, the leg has failed. Log
- * format 2 uses only the first two, and keeps failures in log->states.
- */
-enum leg_state {
-	LEG_OK,
-	LEG_READ_FAILED,
-	LEG_SYNC_FAILED,
-	LEG_WRITE_FAILED,
-	LEG_FLUSH_FAILED,
-};
 
 /* Best first. */
 enum read_policy {
@@ -119,7 +106,7 @@ struct target_leg {
 	struct dm_dev *dev;
 	sector_t offset;
 	struct leg_stats __percpu *stats;
-	enum leg_state state;		/* read without the lock */
+	bool has_read_error;		/* until its ranges are rewritten; read without the lock */
 	u64 read_errors, write_errors, rewrites;
 	bool has_lost_range;		/* one that could not be rewritten */
 	u32 bad_count;
@@ -141,7 +128,7 @@ enum copy_state {
 	COPY_FREE,
 	COPY_DRAINING,		/* waits for writes in flight */
 	COPY_RUNNING,
-	COPY_READ_FAILED,	/* log format 2: the source is to be tested */
+	COPY_READ_FAILED,	/* the source is to be tested */
 };
 
 struct target_copy {
@@ -204,7 +191,7 @@ struct target {
 	struct percpu_counter copied_pages;
 	struct write_buffer *reserve;
 	unsigned long reserve_is_taken;	/* a bit lock */
-	struct target_queue rereading;	/* reads that failed on a leg */
+	struct target_queue rereading;	/* reads whose REQ_NOWAIT a leg has declined */
 	struct work_struct event_work;
 	u32 backlog;			/* jiffies: a write took at least so long on every leg */
 	unsigned long backlog_at;
@@ -212,7 +199,6 @@ struct target {
 	dev_t dev;
 	struct hlist_node by_dev;
 
-	/* Log format 2 */
 	struct target_queue stalled;	/* I/O that waits for a change of the leg states */
 	struct target_queue probing;	/* I/O whose error may be a bad range */
 	struct target_queue unsettled;	/* reads of a snapshot that wait for a copy */
@@ -434,7 +420,6 @@ unsigned long cmk_legs_would_block(const struct target_io *io);
 /* The result of I/O that no leg has served: the status that the legs agree on, or BLK_STS_IOERR. */
 blk_status_t cmk_legs_error(const struct target_io *io);
 /* Under log->lock. @legs has a bit per leg. */
-void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state state);
 void cmk_legs_add_bad_range(struct target *target, unsigned long legs, struct sector_range range);
 /* Under log->lock. Acts on the legs that the cluster has dropped or taken back. */
 void cmk_legs_note_states(struct target *target);
@@ -511,17 +496,6 @@ static inline void target_queue_run(struct target *target, struct target_queue *
 static inline bool leg_is_slow(const struct target_leg *leg)
 {
 	return READ_ONCE(leg->latency.is_slow);
-}
-
-static inline bool leg_has_failed(const struct target_leg *leg)
-{
-	return READ_ONCE(leg->state) >= LEG_SYNC_FAILED;
-}
-
-/* A failed resync leaves in-sync regions intact, and other nodes go on reading them. */
-static inline bool leg_has_missed_writes(const struct target_leg *leg)
-{
-	return READ_ONCE(leg->state) >= LEG_WRITE_FAILED;
 }
 
 #endif

@@ -95,9 +95,8 @@ struct bio *cmk_bounce(struct target *target, u32 leg_nr, struct bio *clone)
 {
 	struct bounce *bounce = NULL;
 
-	if (cmk_has_leg_states(target->log) && bio_op(clone) == REQ_OP_READ &&
-	    bio_has_data(clone) && clone->bi_iter.bi_size <= BOUNCE_MAX_BYTES &&
-	    fills_device_cache(clone))
+	if (bio_op(clone) == REQ_OP_READ && bio_has_data(clone) &&
+	    clone->bi_iter.bi_size <= BOUNCE_MAX_BYTES && fills_device_cache(clone))
 		bounce = bounce_alloc(clone);
 	if (!bounce)
 		return clone;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * target_degraded.c - reads and writes that met a failed leg (log format 2).
+ * target_degraded.c - reads and writes that met a failed leg.
  *
  * They wait in the queue `stalled`, which runs at each change of the leg states. A stalled write
  * still counts as in flight, so its dirty bits stay and no node copies its regions.

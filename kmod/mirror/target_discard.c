@@ -299,8 +299,7 @@ static void leg_check(struct target_io *io, u32 leg_nr)
 static void legs_match(struct target_io *io)
 {
 	const struct target *target = io->target;
-	const struct cmk_log *log = target->log;
-	u32 readable = cmk_has_leg_states(log) ? cmk_readable(log) : BIT(TARGET_PRIMARY);
+	u32 readable = cmk_readable(target->log);
 	sector_t start = target_io_sector(io);
 
 	cmk_zeroing_run(io, io->reached_legs, readable ? &target->leg[__ffs(readable)] : NULL,

@@ -106,41 +106,6 @@ blk_status_t cmk_legs_error(const struct target_io *io)
 	return status ?: BLK_STS_IOERR;
 }
 
-static void state_raise(struct target *target, unsigned long nr, enum leg_state state)
-{
-	static const char *const operation[] = {
-		[LEG_READ_FAILED] = "read", [LEG_SYNC_FAILED] = "resync",
-		[LEG_WRITE_FAILED] = "write", [LEG_FLUSH_FAILED] = "flush",
-	};
-	struct target_leg *leg = &target->leg[nr];
-
-	if (state <= leg->state)
-		return;
-	WRITE_ONCE(leg->state, state);
-	DMERR("%s: %s failed on leg %lu (%s)", dm_table_device_name(target->ti->table),
-	      operation[state], nr, leg->dev->name);
-	queue_work(target->wq, &target->event_work);
-}
-
-void cmk_legs_fail(struct target *target, unsigned long legs, enum leg_state state)
-{
-	unsigned long nr;
-
-	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
-		struct target_leg *leg = &target->leg[nr];
-
-		/* A resync only reads the primary leg. */
-		if (state == LEG_READ_FAILED ||
-		    (state == LEG_SYNC_FAILED && nr == TARGET_PRIMARY)) {
-			leg->read_errors++;
-			WRITE_ONCE(leg->read_error_at, jiffies);
-		} else {
-			leg->write_errors++;
-		}
-		state_raise(target, nr, state);
-	}
-}
-
 void cmk_legs_note_states(struct target *target)
 {
 	u32 dropped = target_all_legs(target) & ~cmk_written(target->log);
@@ -158,7 +123,7 @@ void cmk_legs_note_states(struct target *target)
 		cmk_effects_forget(leg);
 		cmk_latency_reset(&leg->latency);
 		cmk_latency_reset(&leg->write_latency);
-		WRITE_ONCE(leg->state, LEG_OK);
+		WRITE_ONCE(leg->has_read_error, false);
 		DMWARN("%s: %s leg %lu (%s)", dm_table_device_name(target->ti->table),
 		       dropped & BIT(nr) ? "continuing without" : "writing again to", nr,
 		       leg->dev->name);
@@ -184,7 +149,12 @@ void cmk_legs_add_bad_range(struct target *target, unsigned long legs, struct se
 	for_each_set_bit(nr, &legs, TARGET_LEGS_MAX) {
 		struct target_leg *leg = &target->leg[nr];
 
-		state_raise(target, nr, LEG_READ_FAILED);
+		if (!leg->has_read_error) {
+			WRITE_ONCE(leg->has_read_error, true);
+			DMERR("%s: read failed on leg %lu (%s)",
+			      dm_table_device_name(target->ti->table), nr, leg->dev->name);
+			queue_work(target->wq, &target->event_work);
+		}
 		if (leg->bad_count < TARGET_BAD_RANGES && !is_known(leg, range))
 			leg->bad[leg->bad_count++] = range;
 	}
@@ -202,7 +172,7 @@ int cmk_leg_resolve_bad_range(struct target_leg *leg, sector_t start, enum range
 	memmove(&leg->bad[i], &leg->bad[i + 1], (leg->bad_count - i) * sizeof(*leg->bad));
 	leg->rewrites += result == RANGE_REWRITTEN;
 	leg->has_lost_range |= result == RANGE_FAILED;
-	if (!leg->bad_count && !leg->has_lost_range && leg->state == LEG_READ_FAILED)
-		WRITE_ONCE(leg->state, LEG_OK);
+	if (!leg->bad_count && !leg->has_lost_range)
+		WRITE_ONCE(leg->has_read_error, false);
 	return 0;
 }

@@ -25,8 +25,8 @@ static bool block_is_readable(struct target *target, const struct target_leg *le
 bool cmk_probe_leg_works(struct target *target, const struct target_leg *leg, sector_t sector,
 			 blk_status_t status)
 {
-	return !cmk_is_reservation_conflict(status) && !leg_has_missed_writes(leg) &&
-	       block_is_readable(target, leg, sector) && !blkdev_issue_flush(leg->dev->bdev);
+	return !cmk_is_reservation_conflict(status) && block_is_readable(target, leg, sector) &&
+	       !blkdev_issue_flush(leg->dev->bdev);
 }
 
 /* An error that does not recur was an outage, in which the array may have lost its cache. */

@@ -4,8 +4,8 @@
  *
  * Regions that are in sync are balanced while cmirrord allows it. It does not while the legs may
  * differ in unknown places, as after a node failure: then all nodes try the legs in table order,
- * and so read the same data. They do the same in a region that is out of sync, where log format 2
- * allows any current leg and format 1 only the primary leg.
+ * and so read the same data. They do the same in a region that is out of sync. Only current legs
+ * are read.
  */
 #include <linux/hash.h>
 #include <linux/moduleparam.h>
@@ -34,7 +34,7 @@ static bool had_recent_error(const struct target_leg *leg)
 
 	if (READ_ONCE(leg->suspect_count))
 		return true;
-	return READ_ONCE(leg->state) != LEG_OK &&
+	return READ_ONCE(leg->has_read_error) &&
 	       time_in_range(jiffies, at, at + AVOID_AFTER_ERROR);
 }
 
@@ -91,27 +91,14 @@ static u32 sample_or_chosen(struct target *target, unsigned long others, u32 cho
 	return chosen;
 }
 
-/* Log format 1. */
-static u32 intact_legs(const struct target_io *io, bool is_in_sync)
-{
-	u32 legs = 0, i;
-
-	for (i = 0; is_in_sync && i < io->target->leg_count; i++)
-		if (!leg_has_missed_writes(&io->target->leg[i]))
-			legs |= BIT(i);
-	return legs & ~io->failed_legs ? legs : BIT(TARGET_PRIMARY);
-}
-
 /* Sets @allowed to the legs among which the read is balanced, if it is. */
 static u32 leg_choose(const struct target_io *io, u32 *allowed)
 {
 	const struct cmk_log *log = io->target->log;
 	bool may_balance = cmk_may_balance(log);
 	bool is_in_sync = !cmk_any_set(log->oos, io->write.lo, io->write.hi);
-	unsigned long legs;
+	unsigned long legs = cmk_readable(log) & ~io->failed_legs;
 
-	legs = cmk_has_leg_states(log) ? cmk_readable(log) : intact_legs(io, is_in_sync);
-	legs &= ~io->failed_legs;
 	if (!legs)
 		return NO_LEG;
 	if (!may_balance || !is_in_sync)
@@ -120,8 +107,8 @@ static u32 leg_choose(const struct target_io *io, u32 *allowed)
 	return cheapest_leg(io->target, legs, target_io_sector(io));
 }
 
-/* A read that is rejected as invalid counts against no leg. Another leg may still accept it. */
-static void retry_record(struct target_io *io, u32 leg_nr, blk_status_t status)
+/* For a read that has succeeded after errors. One that was rejected as invalid blames no leg. */
+static void bad_ranges_record(struct target_io *io)
 {
 	struct sector_range range = { target_io_sector(io), bio_sectors(io->bio) };
 	struct target *target = io->target;
@@ -129,16 +116,12 @@ static void retry_record(struct target_io *io, u32 leg_nr, blk_status_t status)
 	unsigned long flags;
 
 	spin_lock_irqsave(&target->log->lock, flags);
-	if (status) {
-		cmk_legs_fail(target, bad & BIT(leg_nr), LEG_READ_FAILED);
-	} else {
-		cmk_legs_add_bad_range(target, bad & ~io->unprobed_legs, range);
-		cmk_probe_later(target, bad & io->unprobed_legs, range);
-	}
+	cmk_legs_add_bad_range(target, bad & ~io->unprobed_legs, range);
+	cmk_probe_later(target, bad & io->unprobed_legs, range);
 	spin_unlock_irqrestore(&target->log->lock, flags);
 }
 
-/* Log format 2. Returns whether the read has been queued for another attempt. */
+/* Returns whether the read has been queued for another attempt. */
 static bool read_is_repeated(struct target_io *io, blk_status_t status)
 {
 	struct target *target = io->target;
@@ -174,17 +157,11 @@ static void read_end(struct bio *clone)
 		cmk_queue_add(io, &io->target->rereading);
 		return;
 	}
-	if (cmk_has_leg_states(io->target->log) && read_is_repeated(io, status))
+	if (read_is_repeated(io, status))
 		return;
-	/* A healthy device may refuse read-ahead. The caller asks again if it needs the data. */
-	if (unlikely(io->failed_legs) && !(io->bio->bi_opf & REQ_RAHEAD)) {
-		retry_record(io, leg_nr, status);
-		if (status) {
-			cmk_queue_add(io, &io->target->rereading);
-			return;
-		}
-	}
-	target_io_end(io, status);
+	if (unlikely(io->failed_legs))
+		bad_ranges_record(io);
+	target_io_end(io, BLK_STS_OK);
 }
 
 void cmk_map_read(struct target_io *io)
@@ -193,10 +170,7 @@ void cmk_map_read(struct target_io *io)
 	struct target_leg *leg;
 
 	if (leg_nr == NO_LEG) {
-		if (cmk_has_leg_states(io->target->log))
-			cmk_queue_add(io, &io->target->stalled);
-		else
-			target_io_end(io, cmk_legs_error(io));
+		cmk_queue_add(io, &io->target->stalled);
 		return;
 	}
 	/* A sample does not take a sequential run with it. */
@@ -211,7 +185,6 @@ void cmk_map_read(struct target_io *io)
 
 bool cmk_read_salvage(struct target_io *io)
 {
-	const struct cmk_log *log = io->target->log;
 	struct salvage salvage = {
 		.target = io->target, .sector = target_io_sector(io),
 		.legs = io->failed_legs & ~cmk_legs_failed_with(io, cmk_status_is_invalid),
@@ -221,9 +194,7 @@ bool cmk_read_salvage(struct target_io *io)
 	if (hweight32(salvage.legs) < 2 || leg_choose(io, &allowed) != NO_LEG ||
 	    !cmk_salvage(&salvage, io->bio->bi_io_vec, io->bio->bi_iter))
 		return false;
-	if (!cmk_has_leg_states(log) && cmk_any_set(log->oos, io->write.lo, io->write.hi))
-		return false;
-	retry_record(io, salvage.leg_nr, BLK_STS_OK);
+	bad_ranges_record(io);
 	target_io_end(io, BLK_STS_OK);
 	return true;
 }
@@ -235,8 +206,7 @@ static void rereading_work(struct work_struct *work)
 	struct bio *bio;
 
 	while ((bio = bio_list_pop(&bios)))
-		if (!cmk_read_salvage(target_io_of(target, bio)))
-			cmk_map_read(target_io_of(target, bio));
+		cmk_map_read(target_io_of(target, bio));
 }
 
 void cmk_reads_init(struct target *target)

@@ -37,50 +37,29 @@ static void copy_free(struct target_copy *copy)
 	wake_up(&target->log->wait);
 }
 
-static void copy_end_format1(struct target_copy *copy, unsigned long failed)
-{
-	struct cmk_log *log = copy->target->log;
-
-	cmk_work_done(log, copy->region, !failed);
-	if (failed) {
-		cmk_legs_fail(copy->target, failed, LEG_SYNC_FAILED);
-		cmk_failed(log, copy->region);
-	}
-	copy_free(copy);
-}
-
-static void copy_end_format2(struct target_copy *copy, bool read_failed, unsigned long failed)
-{
-	struct target *target = copy->target;
-	struct cmk_log *log = target->log;
-	bool is_valid = !copy->is_outdated && cmk_readable(log) & BIT(copy->job.source);
-	unsigned long nr;
-
-	for_each_set_bit(nr, &failed, TARGET_LEGS_MAX)
-		target->leg[nr].write_errors++;
-	target->leg[copy->job.source].read_errors += read_failed;
-	/* The source is tested first, so that a loss of all paths is reported as one. */
-	if (read_failed) {
-		copy->state = COPY_READ_FAILED;
-		queue_work(target->wq, &target->copy_work);
-		return;
-	}
-	for_each_set_bit(nr, &failed, TARGET_LEGS_MAX)
-		cmk_states_fail_with(log, nr, copy->job.status[nr]);
-	cmk_work_done(log, copy->region, is_valid && !failed);
-	copy_free(copy);
-}
-
 static void copy_end(struct copier_job *job)
 {
 	struct target_copy *copy = container_of(job, struct target_copy, job);
-	struct cmk_log *log = copy->target->log;
+	struct target *target = copy->target;
+	struct cmk_log *log = target->log;
+	unsigned long nr;
 
 	spin_lock_irq(&log->lock);
-	if (cmk_has_leg_states(log))
-		copy_end_format2(copy, job->read_failed, job->failed);
-	else
-		copy_end_format1(copy, job->failed | (job->read_failed ? BIT(job->source) : 0));
+	for_each_set_bit(nr, &job->failed, TARGET_LEGS_MAX)
+		target->leg[nr].write_errors++;
+	/* The source is tested first, so that a loss of all paths is reported as one. */
+	if (job->read_failed) {
+		target->leg[job->source].read_errors++;
+		copy->state = COPY_READ_FAILED;
+		queue_work(target->wq, &target->copy_work);
+	} else {
+		bool is_valid = !copy->is_outdated && cmk_readable(log) & BIT(job->source);
+
+		for_each_set_bit(nr, &job->failed, TARGET_LEGS_MAX)
+			cmk_states_fail_with(log, nr, job->status[nr]);
+		cmk_work_done(log, copy->region, is_valid && !job->failed);
+		copy_free(copy);
+	}
 	spin_unlock_irq(&log->lock);
 }
 
@@ -138,22 +117,10 @@ static void source_probe(struct target_copy *copy)
 	spin_unlock_irq(&target->log->lock);
 }
 
-static bool any_leg_has_failed(const struct target *target)
-{
-	u32 i;
-
-	for (i = 0; i < target->leg_count; i++)
-		if (leg_has_failed(&target->leg[i]))
-			return true;
-	return false;
-}
-
 static bool can_copy(const struct target *target)
 {
 	const struct cmk_log *log = target->log;
 
-	if (!cmk_has_leg_states(log))
-		return !any_leg_has_failed(target);
 	return cmk_daemon() && !(log->states.failed & log->data_legs) &&
 	       hweight32(cmk_written(log) & log->data_legs) > 1;
 }
@@ -195,7 +162,7 @@ static bool legs_choose(struct target_copy *copy)
 {
 	struct cmk_log *log = copy->target->log;
 	u32 skipped = cmk_work_skipped_legs(log, copy->region) & ~copy->bad_sources;
-	u32 sources = cmk_has_leg_states(log) ? cmk_readable(log) : BIT(TARGET_PRIMARY);
+	u32 sources = cmk_readable(log);
 	struct copier_job *job = &copy->job;
 
 	if (!sources || (job->salvage && job->read_failed))
@@ -209,7 +176,7 @@ static bool legs_choose(struct target_copy *copy)
 	job->destinations = cmk_written(log) & target_all_legs(copy->target) & ~BIT(job->source);
 	if (job->destinations & ~(unsigned long)skipped)
 		job->destinations &= ~(unsigned long)skipped;
-	job->similar = cmk_has_leg_states(log) ? sources : job->destinations;
+	job->similar = sources;
 	/* Only a current leg is sure to have stored the zeroes that an application wrote. */
 	job->forced = copy->bad_sources | ~(sources | sparse_legs(copy->target));
 	return true;
@@ -231,8 +198,6 @@ static bool copy_advance(struct target_copy *copy)
 		return false;
 	if (!target->may_copy || !can_copy(target) || copy->is_outdated) {
 		cmk_work_stop(log, copy->region);
-		if (target->may_copy && !cmk_has_leg_states(log))
-			cmk_failed(log, copy->region);	/* cmirrord stops claiming */
 		copy_free(copy);
 		return false;
 	}

@@ -10,13 +10,7 @@
 /* A leg that has failed meanwhile may be stale. */
 static bool is_usable(const struct salvage *salvage)
 {
-	const struct target *target = salvage->target;
-
-	if (!(salvage->legs & BIT(salvage->leg_nr)))
-		return false;
-	if (cmk_has_leg_states(target->log))
-		return cmk_readable(target->log) & BIT(salvage->leg_nr);
-	return !leg_has_missed_writes(&target->leg[salvage->leg_nr]);
+	return salvage->legs & cmk_readable(salvage->target->log) & BIT(salvage->leg_nr);
 }
 
 /* Into the probe page. */

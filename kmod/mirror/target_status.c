@@ -12,11 +12,6 @@
 
 #define PROC_NAME "cmirror"
 
-static const char health_letter[] = {
-	[LEG_OK] = 'A', [LEG_READ_FAILED] = 'R', [LEG_SYNC_FAILED] = 'S',
-	[LEG_WRITE_FAILED] = 'D', [LEG_FLUSH_FAILED] = 'F',
-};
-
 static const char *const policy_name[] = {
 	[READ_PREFERRED] = "preferred", [READ_NORMAL] = "normal",
 	[READ_WRITEMOSTLY] = "writemostly",
@@ -25,8 +20,8 @@ static const char *const policy_name[] = {
 static char leg_health(const struct target *target, u32 leg_nr)
 {
 	if (cmk_written(target->log) && !(cmk_writable(target->log) & BIT(leg_nr)))
-		return health_letter[LEG_WRITE_FAILED];
-	return health_letter[READ_ONCE(target->leg[leg_nr].state)];
+		return 'D';
+	return READ_ONCE(target->leg[leg_nr].has_read_error) ? 'R' : 'A';
 }
 
 static const char *state_name(const struct cmk_leg_states *states, u32 leg)
@@ -196,8 +191,7 @@ static void leg_show(struct seq_file *out, struct target *target, u32 leg_nr)
 		   dm_table_device_name(target->ti->table), leg_nr, leg->dev->name,
 		   leg_health(target, leg_nr), policy_name[READ_ONCE(leg->policy)],
 		   cmk_may_balance(target->log));
-	if (cmk_has_leg_states(target->log))
-		seq_printf(out, " state=%s", state_name(&target->log->states, BIT(leg_nr)));
+	seq_printf(out, " state=%s", state_name(&target->log->states, BIT(leg_nr)));
 	seq_printf(out, " copy_buffers=%d", READ_ONCE(target->copies_buffers));
 	if (target->suspend == SUSPEND_INTERRUPTED)
 		seq_puts(out, " needs_resume=1");

@@ -97,7 +97,7 @@ int cmk_table_check_log(struct target *target)
 	const struct cmk_log *log = target->log;
 	u32 i;
 
-	if (cmk_has_leg_states(log) && log->data_legs != target_all_legs(target))
+	if (log->data_legs != target_all_legs(target))
 		return refuse(target, "images= differs from the number of legs");
 	for (i = 0; i < target->leg_count; i++) {
 		struct block_device *bdev = target->leg[i].dev->bdev;

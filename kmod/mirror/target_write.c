@@ -6,8 +6,7 @@
  * start whenever its obstacle may have gone, so it holds no region while it waits.
  *
  * A write that fails on only some legs is not acknowledged, because other nodes may still read
- * those legs. With log format 1 it is held until a suspend hands it to the next table. With format
- * 2, target_degraded.c takes it over.
+ * those legs. target_degraded.c takes it over.
  */
 #include "mirror/target.h"
 
@@ -20,56 +19,21 @@ static bool has_regions(const struct target_io *io)
 
 /* ---- completion ---- */
 
-static void failure_record(struct target_io *io)
-{
-	struct cmk_log *log = io->target->log;
-	unsigned long flags;
-	u32 r;
-
-	spin_lock_irqsave(&log->lock, flags);
-	cmk_legs_fail(io->target, io->failed_legs,
-		      has_regions(io) ? LEG_WRITE_FAILED : LEG_FLUSH_FAILED);
-	if (!has_regions(io))
-		cmk_flush_failed(log);
-	for (r = io->write.lo; r < io->write.hi; r++)
-		cmk_failed(log, r);
-	spin_unlock_irqrestore(&log->lock, flags);
-}
-
-static void inflight_leave(struct target_io *io)
+void cmk_write_complete(struct target_io *io, blk_status_t status)
 {
 	struct target *target = io->target;
 
 	if (cmk_write_end(target->log, &io->write))
 		queue_work(target->wq, &target->copy_work);
-}
-
-void cmk_write_complete(struct target_io *io, blk_status_t status)
-{
-	inflight_leave(io);
 	target_io_end(io, status);
-}
-
-/* Log format 1. */
-static void write_failed(struct target_io *io)
-{
-	/* While the write still counts as in flight, so that its dirty bits cannot be cleared. */
-	failure_record(io);
-	inflight_leave(io);
-	if (io->failed_legs == target_all_legs(io->target))
-		target_io_end(io, cmk_legs_error(io));
-	else
-		cmk_queue_add(io, &io->target->held);
 }
 
 void cmk_write_finish(struct target_io *io)
 {
 	if (likely(!io->failed_legs && !target_io_missing(io)))
 		cmk_write_complete(io, BLK_STS_OK);
-	else if (cmk_has_leg_states(io->target->log))
-		cmk_write_missed(io);
 	else
-		write_failed(io);
+		cmk_write_missed(io);
 }
 
 /* A healthy device rejects a buffer that is misaligned, or has changed since its checksum. */
@@ -206,7 +170,7 @@ static enum verdict hold(struct target_io *io, bool needs_new_table)
 {
 	struct target *target = io->target;
 
-	if (io->fails_fast && needs_new_table && cmk_has_leg_states(target->log))
+	if (io->fails_fast && needs_new_table)
 		return IO_DECLINE;
 	if (target_may_requeue(target))
 		return IO_REQUEUE;
@@ -228,7 +192,7 @@ static enum verdict judge(struct target_io *io)
 	struct cmk_log *log = target->log;
 	u64 gen = log->set_gen;
 
-	if (io->failed_legs || !log_is_usable(log))
+	if (!log_is_usable(log))
 		return hold(io, true);
 	if (!has_regions(io)) {
 		cmk_flush_start(log, write);

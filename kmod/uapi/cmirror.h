@@ -42,7 +42,7 @@
 #define CMIRROR_FREEZES		64	/* claims of others, at a time */
 #define CMIRROR_BITS_MAX	32768	/* bytes of CMIRROR_A_BITS in one message */
 #define CMIRROR_TICK_BATCHES	6	/* that marks in constant use may go without a tick */
-#define CMIRROR_LIST_MAX	64	/* regions of one list in the answer to GET */
+#define CMIRROR_LIST_MAX	64	/* regions of VOIDS in the answer to GET */
 
 /**
  * enum cmirror_cmd - user to kernel, if not said otherwise
@@ -68,13 +68,10 @@
  * @CMIRROR_CMD_OOS: LUID, OP, FIRST (a multiple of 64), BITS (a multiple of 8 bytes, except at the
  *	end of the map): regions out of sync. OP_SET and OP_CLEAR change those whose bits are set,
  *	OP_LOAD all in the range. A region that OP_SET names and that was in sync has not been
- *	durable on disk: OOS_DURABLE of MODE is 0 from then on. Regions in FAILED stay out of sync
- *	whatever is said of them; what holds there is to be said again after FAILED_DONE.
+ *	durable on disk: OOS_DURABLE of MODE is 0 from then on.
  * @CMIRROR_CMD_MODE: LUID, MODE, OOS_DURABLE (0 or 1: every out-of-sync bit that was set here is
- *	durable in the log's bitmap). 1 is taken as 0 while there are regions in FAILED: their bits
- *	were set by the kernel; to be said again after the last FAILED_DONE.
- *	Optionally BALANCE (0 or 1): regions that are in sync may be read from any
- *	leg. It is 0 when left out, after a resume and when the socket closes.
+ *	durable in the log's bitmap). Optionally BALANCE (0 or 1): regions that are in sync may be
+ *	read from any leg. It is 0 when left out, after a resume and when the socket closes.
  * @CMIRROR_CMD_MARKS: LUID, FIRST, BITS: bits that this node's slot has on disk, before START.
  *	-EBUSY once it runs.
  * @CMIRROR_CMD_FREEZE: LUID, CLAIM, LO, HI, WAIT_MS, PATIENCE_MS: another node wants to copy these.
@@ -87,26 +84,20 @@
  *	Unknown claims are fine.
  * @CMIRROR_CMD_CLAIM: LUID, CLAIM, LO, HI, BITS (regions that are not to be copied): this node is
  *	to copy. The same again: nothing. -ENOSPC more than CMIRROR_CLAIMS.
- *	SKIPPED_LEGS (optional, log format 2): these have the data, and need not be written.
+ *	SKIPPED_LEGS (optional): these have the data, and need not be written.
  * @CMIRROR_CMD_CLAIM_CUT: LUID, CLAIM, HI: hand out no region at or above HI (LO or less: none).
  * @CMIRROR_CMD_CLAIM_END: LUID, CLAIM: forget it. -EBUSY while a region of it is being copied.
  * @CMIRROR_CMD_FLUSH: LUID, FLUSH: flush every leg; ends in ASK_FLUSHED. ERROR -ENXIO: the table
  *	was suspended meanwhile, nothing is known.
- * @CMIRROR_CMD_FAILED_DONE: LUID, REGION: it is known to the cluster that a write failed there.
- *	Of a claim of this node that has it, it is not copied any more (COPIED of the next GET).
- *	While others are left, NEWS come again.
- *	A resume of the same table keeps FAILED; with the table it is gone, so it is to be dealt
- *	with before STOP_DONE: among the MARKS that are left, these must not be cleared.
- * @CMIRROR_CMD_MARKS_GET: LUID, FIRST, COUNT: BITS of the slot as it is wanted. Of a stopped
- *	instance these are what it leaves to the daemon. With log format 2, only the used marks:
- *	those of MARKS, and those under which a write has started.
+ * @CMIRROR_CMD_MARKS_GET: LUID, FIRST, COUNT: BITS of the used marks: those of MARKS, and those
+ *	under which a write has started. A stopped instance leaves these to the daemon.
  * @CMIRROR_CMD_WATCH: FD, a Unix socket of the caller that becomes readable when the cluster's
  *	membership changes; the caller has acted on all that it has read from it. When more arrives,
  *	no instance balances reads until the next WATCH that finds the socket empty. Meanwhile NEWS
  *	with LUID 0 and ASK_MEMBERSHIP come every 100 ms. The watch ends with the binding.
  *	-EBADF, -ENOTSOCK, -EAFNOSUPPORT; -EBUSY another socket is watched.
- * @CMIRROR_CMD_LEGS: LUID, WRITTEN, CURRENT, JOINING, RETRY (masks of legs), KEEP_MARKS. For log
- *	format 2 (doc/internals/degraded.md), first before START. It holds when the call returns.
+ * @CMIRROR_CMD_LEGS: LUID, WRITTEN, CURRENT, JOINING, RETRY (masks of legs), KEEP_MARKS; see
+ *	doc/internals/degraded.md. The first comes before START. It holds when the call returns.
  *	Writes, flushes and slot pages go to the WRITTEN legs, and count only once they have reached
  *	every leg that is still WRITTEN. Reads go to CURRENT legs; the lowest is the source.
  *	An error puts a leg into FAILED_LEGS (ASK_LEGS), until it leaves WRITTEN or is in RETRY.
@@ -122,8 +113,8 @@
  *	ended, and every slot page has been written to it.
  *	A copy is never held, because other nodes wait for it. This node's claims are cut when a leg
  *	fails, when the WRITTEN data legs change and when the socket closes.
- *	-EINVAL with log format 1, without a CURRENT data leg, if a disk log has no WRITTEN copy,
- *	or unless CURRENT and JOINING are disjoint parts of WRITTEN.
+ *	-EINVAL without a CURRENT data leg, if a disk log has no WRITTEN copy, or unless CURRENT
+ *	and JOINING are disjoint parts of WRITTEN.
  */
 enum cmirror_cmd {
 	CMIRROR_CMD_UNSPEC,
@@ -143,7 +134,7 @@ enum cmirror_cmd {
 	CMIRROR_CMD_CLAIM_CUT,
 	CMIRROR_CMD_CLAIM_END,
 	CMIRROR_CMD_FLUSH,
-	CMIRROR_CMD_FAILED_DONE,
+	CMIRROR_CMD_FAILED_DONE,	/* retired: -EOPNOTSUPP */
 	CMIRROR_CMD_MARKS_GET,
 	CMIRROR_CMD_WATCH,
 	CMIRROR_CMD_LEGS,
@@ -190,7 +181,7 @@ enum cmirror_attr {
 	CMIRROR_A_COPIED,	/* nested, several: CLAIM, IS_DONE, BITS (i: LO + i is copied) */
 	CMIRROR_A_IS_DONE,	/* u8: nothing of the claim is left to copy, or being copied */
 	CMIRROR_A_VOIDS,	/* binary: u64 each */
-	CMIRROR_A_FAILED,	/* binary: u64 each */
+	CMIRROR_A_FAILED,	/* retired */
 	CMIRROR_A_STATS,	/* binary: struct cmirror_stats, maybe longer in later versions */
 	CMIRROR_A_BALANCE,	/* u8 */
 	CMIRROR_A_FD,		/* s32 */
@@ -246,7 +237,7 @@ enum cmirror_op {
 #define CMIRROR_ASK_FROZEN	0x020U	/* FROZEN: results; over with THAW */
 #define CMIRROR_ASK_COPIED	0x040U	/* COPIED: a claim is done; over with CLAIM_END */
 #define CMIRROR_ASK_VOID	0x080U	/* VOIDS: writes wait there; over with THAW */
-#define CMIRROR_ASK_FAILED	0x100U	/* FAILED: a leg failed there; over with FAILED_DONE */
+#define CMIRROR_ASK_FAILED	0x100U	/* retired */
 #define CMIRROR_ASK_FLUSHED	0x200U	/* FLUSH, ERROR: of the last flush */
 #define CMIRROR_ASK_LOG_FAILED	0x400U	/* a slot page could not be written */
 #define CMIRROR_ASK_MEMBERSHIP	0x800U	/* of no instance; over with WATCH */
