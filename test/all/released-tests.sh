@@ -4,9 +4,10 @@
 # on this build with that release's helpers and rig. released-tests.patch has each known difference.
 . "$(dirname "$(realpath "$0")")/lib.sh"
 top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
-release=2ae8b510
+. "$top/test/shell/lib/release-build.sh"
+release=$previous_release
 
-if ! git -C "$top" cat-file -e "$release^{commit}" 2> /dev/null; then
+if ! has_release "$release"; then
 	all_result ok "the tests of $release # SKIP no history: $release is not here"
 	all_finish
 fi
@@ -19,21 +20,17 @@ cp "$top/VERSION" "$work" || exit 1 # the tests compare the programs' version wi
 # The module must fit the nodes' kernel, so both come from this tree.
 printf '#!/bin/bash\nexec %q "$@"\n' "$top/scripts/kernel-tree" > "$work/scripts/kernel-tree"
 
-# The release's scripts name no subjects, so those of their successors select them. Scripts for
-# log format 1 are left out, because it no longer runs.
+# Scripts for log format 1 are left out, because it no longer runs.
+all_shell_run=$work/test/shell/run
 if [ $# = 0 ]; then
 	scripts=$("$all_shell_run" -n @commands @dbus 121 '70[1-3]') || exit 1
 	for script in $scripts; do
-		script=$work/test/shell/${script##*/}
-		[ ! -e "$script" ] || grep -q '^log_format 1' "$script" ||
-			set -- "$@" "$(basename "$script" .sh)"
+		grep -q '^log_format 1' "$script" || set -- "$@" "$(basename "$script" .sh)"
 	done
 fi
 
-# That rig's defaults fail on a busy machine.
-. "$top/test/rig/limits.sh"
-export CM_SLOW=$RIG_SLOW CM_RIG_OPTIONS="--token 10000 ${CM_RIG_OPTIONS-}"
 export CM_TOP_BUILDDIR=${CM_TOP_BUILDDIR:-$top/build/check}
-all_shell_run=$work/test/shell/run
+# Its driver installs daemons of an older protocol, which none of these scripts starts.
+export CM_OLDER=$CM_TOP_BUILDDIR/test/other
 all_shell "as released in $release" "$@"
 all_finish
