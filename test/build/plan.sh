@@ -29,7 +29,9 @@ for subject in activation arrays changes cluster health policy pvmove scrub snap
 	like "the short suite has $subject with the module" "$short" " $subject\b"
 done
 while read -r old new; do
-	is "the former $old still runs" "$(./run -n "${old%%-*}" "$old" | names)" "$new"
+	number=${old%%-*}
+	[[ $new != "$number"-* ]] || number=$old	# other scripts may share that number
+	is "the former $old still runs" "$(./run -n "$number" "$old" | names)" "$new"
 done < <(grep -v '^#' merged)
 is 'a path names a script' "$(./run -n "$PWD"/202-*)" "$(./run -n '2?2' | sed -n 1p)"
 ok 'the scripts of cmirror-test exist' \

@@ -138,6 +138,18 @@ like 'and heartbeat for two sites' \
 	"$(asked alpha 'east west' node-1 node-2 node-5 1 3 '' '2 4 5' '' '')" \
 	'^status 0 .*luns west: /dev/mapper/b.heartbeat: .*/hb3.vg: vg$'
 
+# The plans that each release has read or written still describe the same clusters.
+for archive in "$CM_TOP_SRCDIR"/test/releases/data/*-plans.tar.xz; do
+	for plan in agent cluster sites; do
+		if [ $plan = sites ]; then nodes; else nodes 'member(3)'; fi
+		said=$(tar -xOJf "$archive" ./$plan.plan |
+			"$CM_TOP_BUILDDIR/tools/cmirrorctl" setup --dry-run - 2>&1)
+		expected='Nothing to change: the cluster matches the plan.'
+		[ $plan != sites ] || expected=$(< "$data/sites.changes")
+		is "$plan.plan of ${archive##*/}" "$said" "$expected"
+	done
+done
+
 refuses "$by_pcs" agent '' 'the plan needs "fence: pacemaker"'
 refuses "$by_pcs"' | if $n == 2 then del(.running.lvmlockd) else . end' agent "$pacemaker" \
 	'node-2: Pacemaker has not started lvmlockd'

@@ -47,6 +47,8 @@ replace clvmd $other/clvmd
 refusing() { { on "$1" lvchange -asy vg/data 2>&1 || true; } | has release; }
 wait_for 20 "clvmd of node 1" refusing 1
 wait_for 20 "clvmd of node 3" refusing 3
+wait_for 30 "the finding" check_refusal 1 'n3.* incompatible release' cmirrorctl health --cluster
+check_refusal 2 'n3 runs a later release' lvextend -L+4M vg/data
 refused 1 'n3 runs a later release, which needs clvmd protocol 7: upgrade n1' \
 	lvcreate -y -m1 -L 16M -n x vg
 refused 2 'n3 runs a later release, which needs clvmd protocol 7: upgrade n2' \

@@ -57,9 +57,15 @@ arrays_vg() {
 
 # arrays_boot NODES ARRAY...: boots these nodes with only these arrays, and starts the VG's locks.
 arrays_boot() {
-	local n array
+	local n
 	for n in $1; do node_boot "$n"; done
 	for n in $1; do node_wait "$n"; done
+	arrays_start "$@"
+}
+
+# arrays_start NODES ARRAY...: the same for nodes that run.
+arrays_start() {
+	local array
 	for array in "${@:2}"; do array_restore "$array" "$1"; done
 	[ -z "${hb_devices-}" ] || { hb_prepare "$1" && hb_start "$1"; }	# heartbeat.sh
 	cluster_up

@@ -1,15 +1,16 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Builds a release from the git history, for scripts with a line "# release [COMMIT]". The default
-# is the previous release. Such a script needs the module on some node, and gets a rig of its own.
-# lib/release.sh uses the result. All builds of the tree share it, in $CM_RELEASE_CACHE.
-# shellcheck disable=SC2154 # test/shell/run sets $top, $work and $no_module
+# Builds a release from the git history. All builds of the tree share it, in $CM_RELEASE_CACHE.
+#
+# A script with a line "# release" gets the previous release, for lib/release.sh. It needs the
+# module on some node, and gets a rig of its own.
+# shellcheck disable=SC2034,SC2154 # the caller sets $top, $work and $no_module
 
 first_release=47986ff
 previous_release=21715ae8
 
-wants_release() { grep -qxE '# release( [0-9a-f]+)?' "$@"; }
-release_of() { sed -nE "s/^# release$/$previous_release/p; s/^# release ([0-9a-f]+)$/\1/p" "$1"; }
+wants_release() { grep -qx '# release' "$@"; }
+release_dir() { echo "${CM_RELEASE_CACHE:-$top/build/releases}/$1"; }
 has_release() { git -C "$top" cat-file -e "$1^{commit}" 2> /dev/null; }
 
 # dlm 4.3 (Debian 13) added an argument, without which the first release does not compile.
@@ -42,8 +43,8 @@ version_install() {
 
 # install_release KERNEL COMMIT: adds both versions to the tree that install_module has prepared.
 install_release() {
-	local dir=${CM_RELEASE_CACHE:-$top/build/releases}/$2
-	local versions=$work/dest-$1/usr/local/lib/cmirror-versions
+	local dir versions=$work/dest-$1/usr/local/lib/cmirror-versions
+	dir=$(release_dir "$2")
 	[ ! -d "$versions/$2" ] && [ -z "${no_module[$1]-}" ] && has_release "$2" || return 0
 	mkdir -p "${dir%/*}"
 	(

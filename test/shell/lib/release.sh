@@ -5,12 +5,8 @@
 . "$RIG_SRC/test/shell/lib/release-build.sh"
 
 versions=/usr/local/lib/cmirror-versions
-release=$(release_of "$RIG_SCRIPT")
 
-version_dir() { echo "$versions/${1/release/$release}"; }
-is_first_release() { [ "$release" = "$first_release" ]; }
-is_previous_release() { [ "$release" = "$previous_release" ]; }
-release_mirrors_snapshots() { [[ $release != @(47986ff|7047565|6e8a77c) ]]; }
+version_dir() { echo "$versions/${1/release/$previous_release}"; }
 
 # version_copy NODES VERSION: replaces the installed files, as a package manager does. Running
 # daemons and a loaded module stay as they are.
