@@ -65,6 +65,9 @@ static bool is_promised(const struct cml *log, const struct cml_inst *inst)
 
 bool legs_table_may_start(const struct cml *log, const struct cml_inst *inst)
 {
+	/* After a restart of cmirrord, only the witness tells a core log's current legs. */
+	if (log->cfg.is_core && (!log->legs.run.member.has_witnessed || log->legs.is_witnessing))
+		return false;
 	return inst->client != WIRE_CLIENT_CONNECTOR || !legs_is_removing(log) ||
 	       is_promised(log, inst) || any_runs(log);
 }

@@ -199,6 +199,13 @@ static const char was_inactive[] =
 	IN_SYNC(core) START_2 TARGET(1) TARGET(2) FAILS(2)
 	POWER_CUT(2, 2) DO("pin 1") IS("pinned 1", "refused: no witness");
 
+/* A restarted cmirrord would otherwise go by the witness of an earlier run. */
+static const char joiner_witnesses[] =
+	IN_SYNC(core) START_2 ACTIVATE(1) "ctr 2 ...\nresume 2 ...\n"
+	"deliver ...\ndeliver ...\ndeliver ...\ndeliver ...\ndeliver ...\n"
+	STATES("current current")
+	IS("witnessed 2", "2 reply RESUME 0\n> 2 send RESUMED");
+
 /* ---- kernels that the first member does not know ---- */
 
 static const char unreplayed_table[] =
@@ -282,6 +289,7 @@ static void starts(void)
 	trace_play("current legs stay current through an online change", kept_active);
 	trace_play("which survives the first leg, with the witnesses", kept_active_without_first);
 	trace_play("a node that was inactive needs them for an old failure too", was_inactive);
+	trace_play("a table starts only when its node's witness is stored", joiner_witnesses);
 	trace_play("the first member waits for a node with unknown tables", unreplayed_table);
 	trace_play("and for one that has tried to join with a running table", joiner_dies);
 }
