@@ -118,6 +118,15 @@ static uint32_t commit(struct sim_th *th, struct vg_metadata metadata)
 	return written;
 }
 
+/* Would a start with all legs read these marks? The commit check knows of unseen texts. */
+static bool is_newest_on_leg(struct sim *s, uint32_t readable)
+{
+	uint32_t rivals = s->opts.mutant == MUT_OLD_TEXT_ANSWERED ? readable : s->set.images;
+
+	return metadata_newest(s, readable & leg_set_real(&s->set)).seqno ==
+	       metadata_newest(s, rivals).seqno;
+}
+
 /* Under the VG lock. Returns whether there is an answer. */
 static bool marks_update(struct sim_th *th, const struct cml_legs_status *status,
 			 struct cmn_event *answer)
@@ -126,17 +135,17 @@ static bool marks_update(struct sim_th *th, const struct cml_legs_status *status
 	struct sim *s = nd->s;
 	uint32_t readable = arrays_readable(nd), real = leg_set_real(&s->set);
 	struct vg_metadata metadata = metadata_newest(s, readable), wanted = plan(status, metadata);
-	bool is_on_leg = metadata_newest(s, readable & real).seqno == metadata.seqno;
+	bool is_unfit = is_asked_to_drop(status) && !is_newest_on_leg(s, readable);
 
 	if (!readable)
 		return false;
 	dawdle(th);
-	if (marks_differ(wanted, metadata) || (is_asked_to_drop(status) && !is_on_leg)) {
+	if (marks_differ(wanted, metadata) || is_unfit) {
 		if (may_commit(nd, metadata) && (commit(th, wanted) & real))
 			metadata = wanted;
 		else if (sim_mutant(s, MUT_MARKS_UNWRITTEN, 1))
 			metadata = wanted;
-		else if (!is_on_leg)
+		else if (is_unfit)
 			return false;
 	}
 	answer->legs = metadata.marked;

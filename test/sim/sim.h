@@ -457,7 +457,7 @@ enum sim_class { CLASS_STEADY, CLASS_CRASH, CLASS_DAEMON, CLASS_POWER, CLASS_PAR
 	X(READ_WRITE_ONLY, "read-write-only") \
 	/* of clvmd with a core log */ \
 	X(MARKS_UNWRITTEN, "marks-unwritten") X(STATES_BEFORE_LOCK, "states-before-lock") \
-	X(MISSING_UNNAMED, "missing-unnamed") \
+	X(MISSING_UNNAMED, "missing-unnamed") X(OLD_TEXT_ANSWERED, "old-text-answered") \
 	/* of what a kernel asks, and when: only a recording knows */ \
 	X(ONE_QUESTION, "one-question") X(CLEARS_TURNED, "clears-turned") \
 	X(WORK_FIRST, "work-first") X(FLUSH_NOW, "flush-now")

@@ -562,6 +562,10 @@ static const struct known_seed found_by_first_copy[] = {
 	{ CLASS_POWER, SIM_MIXED, 7250016 },	/* a failure during the export cost its seal */
 };
 
+static const struct known_seed found_by_core[] = {
+	{ CLASS_LEGS, SIM_TARGET, 9100068 },	/* old metadata answered for a drop */
+};
+
 static const struct known_seed found_by_move[] = {
 	{ CLASS_PARTITION, SIM_MIXED, 13 },	/* reports of one failed write filled the queue */
 	{ CLASS_CRASH, SIM_MIXED, 143 },	/* a flush began before a table's last write */
@@ -579,6 +583,9 @@ static void run_found_by(struct plan plan)
 	plan.opts.is_move = false;
 	plan.opts.is_first_copy = true;
 	seeds_start(plan, found_by_first_copy, CM_ARRAY_COUNT(found_by_first_copy), &failures);
+	plan.opts.is_first_copy = false;
+	plan.opts.is_core = true;
+	seeds_start(plan, found_by_core, CM_ARRAY_COUNT(found_by_core), &failures);
 	sim_jobs_drain();
 	tell(!failures, "seeds that have found something");
 }
