@@ -256,6 +256,7 @@ static void check_exclusion(struct sim_mirror *m, uint32_t r, bool is_copy)
 		k -= w->is_used && w->block / SIM_PER_REGION == r;
 		if (!w->is_used || w->block / SIM_PER_REGION != r || w->is_copy == is_copy ||
 		    (w->node == m->nd->nr && w->boot == m->nd->boot) ||
+		    (is_copy && w->voided_copiers >> m->nd->nr & 1) ||
 		    has_left_claim(writer, r, is_copy ? m->nd->nr : w->node))
 			continue;
 		sim_fail(s, "I3", "region %u: node %u %s it while node %u %s it", r, m->nd->nr + 1,
@@ -268,6 +269,19 @@ static void check_exclusion(struct sim_mirror *m, uint32_t r, bool is_copy)
 			    s->node[i].mirror[k].rh[r].is_copying && !has_left_claim(m->nd, r, i))
 				sim_fail(s, "I3", "node %u writes region %u, node %u copies it",
 					 m->nd->nr + 1, r, i + 1);
+}
+
+/* All daemons that know this may die before such a node begins its copy. */
+uint32_t check_voided_copiers(const struct sim_mirror *m, uint32_t block)
+{
+	const struct sim *s = m->nd->s;
+	uint32_t r = block / SIM_PER_REGION, nodes = 0;
+
+	for (const struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++)
+		if (nd->live >= 0 && nd->mirror[nd->live].rh[r].state == RH_RECOVERING &&
+		    has_left_claim(m->nd, r, nd->nr))
+			nodes |= 1u << nd->nr;
+	return nodes;
 }
 
 /* I1 and I3, at the moment a kernel issues data. */

@@ -34,7 +34,7 @@ static void clvmd_stop(struct sim *s, uint32_t nr, uint64_t for_us)
 /* Only the first leg is known to have the data, so the mirror starts without any other one. */
 static bool core_start_without(struct sim *s, uint32_t leg)
 {
-	if (!await(s, 1, &marks, 0) || !stop_all(s))
+	if (!await(s, 1, &marks, 0) || !stop_all(s) || !await(s, ALL_NODES, &joins, 0))
 		return false;
 	if (leg)
 		return start_without(s, leg);

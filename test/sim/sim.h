@@ -369,6 +369,7 @@ struct sim_legw {
 	uint64_t ver;
 	uint32_t mirror, mirror_gen;
 	uint32_t bio;			/* of a copy: the leg that was read */
+	uint32_t voided_copiers;	/* nodes whose range this region had left */
 };
 
 struct sim_leg {
@@ -867,6 +868,7 @@ void check_reply(struct sim_node *nd, const struct kabi_req *req, const struct k
 /* Are all regions of a MARK or FLUSH durable in the node's slot? */
 bool check_is_durable(struct sim_node *nd, const struct kabi_req *req);
 void check_issue(struct sim_mirror *m, uint32_t block, bool is_copy);
+uint32_t check_voided_copiers(const struct sim_mirror *m, uint32_t block);
 void check_lineage_split(struct sim *s, uint32_t part);
 void check_one_owner(struct sim_node *nd);		/* it is granted the oos lock */
 void check_hash(struct sim_node *nd, struct sim_entry *e);

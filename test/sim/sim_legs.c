@@ -133,6 +133,7 @@ void sim_leg_write(struct sim_mirror *m, uint32_t leg, uint32_t block, uint64_t 
 	w->mirror = m->nr;
 	w->mirror_gen = m->gen;
 	w->bio = bio;
+	w->voided_copiers = check_voided_copiers(m, block);
 	w->is_error = array_fails(m->nd, leg, true);
 	if (sim_chance(s, 40))
 		landing += sim_rand(s, 1500 * US_MS);
