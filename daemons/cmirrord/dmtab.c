@@ -62,7 +62,6 @@ int dmtab_parse(const char *params, struct dmtab *tab)
 		if (kabi_legs_parse_word(words.pos + strspn(words.pos, " "), &legs, NULL) < 0 ||
 		    !word_next(&words, NULL, 0))
 			return -EINVAL;
-	got.has_leg_states = legs.set.count;
 	got.layout = legs.layout;
 	if (!number_next(&words, 1024, &got.leg_count) || !got.leg_count)
 		return -EINVAL;

@@ -27,7 +27,6 @@ struct dmtab {
 	bool is_suspended;			/* all its I/O has ended, too */
 	uint32_t leg_count;
 	char leg[DMTAB_LEGS_MAX][24];		/* "major:minor" */
-	bool has_leg_states;			/* log format 2 */
 	struct leg_layout layout;
 	uint32_t device_count; /* devices with such a live table; the rest is of the first */
 };

@@ -69,7 +69,7 @@ struct mlog {
 	char subject[64]; /* of its journal lines: name, uuid's tail as the kernel shows it */
 	struct kabi_ctr ctr;
 	struct log_copies copies;
-	struct witness *witness;	/* NULL unless the log has format 2 */
+	struct witness *witness;
 	struct leg_watch watch;
 	struct log_news news;
 	struct outside *outside;

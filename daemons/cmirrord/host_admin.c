@@ -109,10 +109,6 @@ static int comparison_take(struct mlog *mlog, struct ctl_conn *conn, const struc
 			       .comparison = &part};
 	uint64_t nr;
 
-	if (!mlog->ctr.legs.set.count) {
-		cm_err_set(err, "%s has no leg states", mlog->subject);
-		return -EOPNOTSUPP;
-	}
 	if (ctl_req_get_u64(req, "leg", mlog->ctr.legs.set.count - 1, &nr, err) ||
 	    ctl_req_get_u64(req, "to", mlog->ctr.region_count, &part.to, err) ||
 	    ctl_req_get_u64(req, "from", part.to, &part.from, err) ||

@@ -152,7 +152,7 @@ static void do_send(struct host *host, const struct cmn_effect *fx)
 static void do_disk(struct host *host, const struct cmn_effect *fx)
 {
 	struct mlog *mlog = mlog_of(fx->log);
-	struct store *store = mlog->copies.store[mlog->ctr.legs.set.count ? fx->leg : 0];
+	struct store *store = mlog->copies.store[fx->leg];
 	int r;
 
 	CM_ASSERT(store && fx->len_bytes <= UINT32_MAX);

@@ -53,7 +53,7 @@ void host_legs_show(struct ctl_conn *conn, const struct mlog *mlog)
 {
 	struct legs_report report = {
 		.write_errors = mlog->watch.write_errors,
-		.witness_failed = mlog->witness && witness_has_failed(mlog->witness),
+		.witness_failed = witness_has_failed(mlog->witness),
 	};
 
 	cml_legs_status(mlog->cml, &report.status);
@@ -77,7 +77,7 @@ bool host_legs_is_pinned(const struct mlog *mlog)
 
 void host_legs_touch(struct mlog *mlog)
 {
-	if (mlog->watch.is_touched || !mlog->ctr.legs.set.count)
+	if (mlog->watch.is_touched)
 		return;
 	mlog->watch.is_touched = true;
 	list_add_tail(&mlog->host->legs.touched, &mlog->watch.link);
@@ -177,11 +177,6 @@ static int log_check(const struct mlog *mlog, const struct leg_request *request,
 	}
 	if (!request->verb->has_event && request->verb->wait == WAIT_NONE)
 		return 0;
-	if (!mlog->ctr.legs.set.count) {
-		cm_err_set(err, "%s has no leg states: they need a disk log of format 2",
-			   mlog->subject);
-		return -EOPNOTSUPP;
-	}
 	if (mlog->host->is_fenced) {
 		cm_err_set(err, "this node is stopped: reboot it");
 		return -ESHUTDOWN;

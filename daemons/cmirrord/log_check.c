@@ -91,7 +91,7 @@ static int as_run_check(struct log_check *check, const struct disk_geom *geom,
 			   (unsigned long long)geom->region_count, geom->region_size_sect);
 		return r;
 	}
-	if (check->ctr.legs.set.count && !sb->has_legs) {
+	if (!sb->has_legs) {
 		cm_err_set(&check->err, "node %u runs it with log format 1: remove log_format from "
 			   "cmirror.conf on all nodes and wait for the conversion, or "
 			   "deactivate the mirror everywhere first", first_runner(sb));
@@ -119,7 +119,7 @@ static int superblock_check(struct log_check *check, const struct disk_geom *geo
 
 	if (sb->state != DISK_SB_ACTIVE)
 		return 0;	/* it will be rebuilt */
-	r = check->survey.is_running ? as_run_check(check, geom, sb) : 0;
+	r = check->is_running ? as_run_check(check, geom, sb) : 0;
 	if (r)
 		return r;
 	for (i = 0; check->is_local && i < sb->slot_count; i++)
@@ -172,36 +172,25 @@ static uint64_t copy_rank(const struct copy *copy)
 	return copy->log.kind == DISK_LOG_OURS ? IN_USE : UNUSED;
 }
 
-bool log_check_is_degraded(const struct leg_states *states, uint32_t all)
-{
-	return states->gen && ((all & ~states->live) || states->returned);
-}
-
 static int copies_check(struct log_check *check, const int *fd, const struct disk_geom *geom)
 {
-	struct log_survey *survey = &check->survey;
 	struct copy copy, best = { .result = -EIO };
 	uint64_t best_rank = 0;
 
-	for_each_leg(nr, log_copies_of(&check->ctr) & ~survey->unreadable) {
+	for_each_leg(nr, check->ctr.legs.set.logs & ~check->unreadable) {
 		copy_read(check, fd[nr], geom, &copy);
 		if (is_errno(copy.result))
-			survey->unreadable |= leg_bit(nr);
+			check->unreadable |= leg_bit(nr);
 		if (copy_rank(&copy) <= best_rank)
 			continue;
 		best = copy;
 		best_rank = copy_rank(&copy);
 	}
 	check->err = best.err;
-	survey->has_record = best.record.count;
-	survey->is_degraded = log_check_is_degraded(&best.record.states,
-						    leg_bit(best.record.count) - 1);
 	if (best.result || best.log.kind != DISK_LOG_OURS)
 		return best.result;
-	if (best.log.sb.state != DISK_SB_CLEAN) {
-		survey->format = best.log.sb.has_legs ? 2 : 1;
+	if (best.log.sb.state != DISK_SB_CLEAN)
 		memcpy(check->slot, best.log.sb.slot, sizeof(check->slot));
-	}
 	return superblock_check(check, geom, &best.log.sb);
 }
 
@@ -210,7 +199,7 @@ static int copies_open(struct log_check *check, int *fd, uint32_t *opened, struc
 {
 	uint64_t smallest = UINT64_MAX;
 
-	for_each_leg(nr, log_copies_of(&check->ctr)) {
+	for_each_leg(nr, check->ctr.legs.set.logs) {
 		char name[KABI_DEV_MAX];
 		uint64_t bytes;
 		int r;

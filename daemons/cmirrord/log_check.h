@@ -16,15 +16,13 @@ struct log_check {
 	bool is_local;			/* no cluster software */
 	uint8_t machine_id[16];
 	/* The caller sets is_running, and in `unreadable` the copies to skip (never all). */
-	struct log_survey survey;
+	bool is_running;	/* on some node */
+	uint32_t unreadable;	/* the legs whose log copy could not be read */
 	struct disk_slot slot[DISK_SLOTS_MAX];	/* as found, unless the log is clean */
 	struct cm_errmsg err;
 };
 
-/* Completes the survey. Returns 0, or an error with check->err. */
+/* Returns 0, or an error with check->err. */
 int log_check_run(struct log_check *check) CM_MUST_CHECK;
-
-/* Has a leg of @all failed, and not been rebuilt yet? */
-bool log_check_is_degraded(const struct leg_states *states, uint32_t all);
 
 #endif

@@ -17,27 +17,17 @@ void log_copies_use_files(void)
 	name_prefix = "./";
 }
 
-uint32_t log_copies_of(const struct kabi_ctr *ctr)
-{
-	if (ctr->legs.set.count)
-		return ctr->legs.set.logs;
-	return ctr->dev[0] ? leg_bit(0) : 0;
-}
-
 void log_copy_name(const struct kabi_ctr *ctr, uint32_t nr, char name[KABI_DEV_MAX])
 {
 	const struct kabi_dev *dev = &ctr->legs.log[nr];
 
-	if (ctr->legs.set.count)
-		(void)snprintf(name, KABI_DEV_MAX, "%s%u:%u", name_prefix, dev->major, dev->minor);
-	else
-		(void)snprintf(name, KABI_DEV_MAX, "%s", ctr->dev);
+	(void)snprintf(name, KABI_DEV_MAX, "%s%u:%u", name_prefix, dev->major, dev->minor);
 }
 
 int log_copies_open(struct log_copies *copies, const struct kabi_ctr *ctr, struct loop *loop,
 		    loop_fd_fn *ready, void *ctx, struct cm_errmsg *err)
 {
-	for_each_leg(nr, log_copies_of(ctr)) {
+	for_each_leg(nr, ctr->legs.set.logs) {
 		char name[KABI_DEV_MAX];
 		int r;
 
@@ -61,7 +51,7 @@ int log_copies_open(struct log_copies *copies, const struct kabi_ctr *ctr, struc
 
 int log_copies_check_access(const struct kabi_ctr *ctr, struct cm_errmsg *err)
 {
-	for_each_leg(nr, log_copies_of(ctr)) {
+	for_each_leg(nr, ctr->legs.set.logs) {
 		char name[KABI_DEV_MAX];
 		int fd, r;
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * log_copies.h - the devices of one log: none for a core log, one with format 1 (at index 0), and
- * one per copy with format 2. Each has its own store, so a copy that hangs delays no other.
+ * log_copies.h - the devices of one log: one for each copy, and none for a core log. Each has its
+ * own store, so a copy that hangs delays no other.
  */
 #ifndef CM_CMIRRORD_LOG_COPIES_H
 #define CM_CMIRRORD_LOG_COPIES_H
@@ -14,14 +14,13 @@ struct log_copies {
 	uint32_t legs;			/* that have a store */
 	struct store *store[LEGS_MAX];
 	bool has_claim;
-	int claim_fd;			/* format 2: the positional device, which gets no I/O */
+	int claim_fd;			/* the positional device, which gets no I/O */
 };
 
 /* For tests: the copy MAJOR:MINOR is the file of that name in the current directory. */
 void log_copies_use_files(void);
 
-/* The indexes of the devices that @ctr names, as a mask, and the name of each for bdev_open(). */
-uint32_t log_copies_of(const struct kabi_ctr *ctr);
+/* The name of copy @nr, for bdev_open(). */
 void log_copy_name(const struct kabi_ctr *ctr, uint32_t nr, char name[KABI_DEV_MAX]);
 
 /*

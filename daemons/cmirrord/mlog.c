@@ -206,8 +206,8 @@ static int mlog_same(const struct mlog *mlog, const struct kabi_ctr *ctr, struct
 	}
 	if (memcmp(&mlog->ctr.legs.set, &ctr->legs.set, sizeof(ctr->legs.set)) != 0 ||
 	    memcmp(mlog->ctr.legs.log, ctr->legs.log, sizeof(ctr->legs.log)) != 0) {
-		cm_err_set(err, "in use here with another log format, other legs or other log "
-			   "copies: suspend the mirror on all nodes first");
+		cm_err_set(err, "in use here with other legs or other log copies: suspend the "
+			   "mirror on all nodes first");
 		return -EBUSY;
 	}
 	return 0;
@@ -348,16 +348,13 @@ static int core_open(struct mlog *mlog, bool has_run, struct cm_errmsg *err)
 	int r;
 
 	memcpy(config.uuid, mlog->uuid, sizeof(config.uuid));
-	if (mlog->ctr.legs.set.count) {
-		r = witness_open(mlog->host->witnesses, mlog->uuid, &config.witness,
-				 &mlog->witness);
-		if (r) {
-			cm_err_set(err, "witness file: %s", cm_strerror(r));
-			return r;
-		}
+	r = witness_open(mlog->host->witnesses, mlog->uuid, &config.witness, &mlog->witness);
+	if (r) {
+		cm_err_set(err, "witness file: %s", cm_strerror(r));
+		return r;
 	}
 	r = cml_create(&config, &cml, err);
-	if (r == CM_E_DISK_GEOMETRY)
+	if (r == CM_E_DISK_GEOMETRY || r == CM_E_KABI_ARGS)
 		return -EINVAL;
 	if (r == CM_E_DISK_SPACE)
 		return -ENOSPC;

@@ -237,12 +237,11 @@ int outside_legs_set(struct outside *out, const char *devs, uint32_t images, str
 			   devs, DMTAB_LEGS_MAX);
 		return -EINVAL;
 	}
-	if (images && images != leg_bit(tab.leg_count) - 1) {
+	if (images != leg_bit(tab.leg_count) - 1) {
 		cm_err_set(err, "devs=%.60s: must name all %d data legs", devs,
 			   __builtin_popcount(images));
 		return -EINVAL;
 	}
-	out->tab.has_leg_states = images;
 	out->tab.leg_count = tab.leg_count;
 	memcpy(out->tab.leg, tab.leg, sizeof(tab.leg));
 	out->legs_are_told = true;
@@ -406,8 +405,7 @@ static void flush_start(struct outside *out)
 	out->waiting_count = out->failed_legs = 0;
 	out->flush_result = 0;
 	for (uint32_t nr = 0; nr < out->tab.leg_count; nr++)
-		if (out->tab.leg[nr][0] &&
-		    (!out->tab.has_leg_states || out->waiting_legs & leg_bit(nr)))
+		if (out->tab.leg[nr][0] && (out->waiting_legs & leg_bit(nr)))
 			leg_flush_start(out, nr);
 	out->waiting_legs = 0;
 	if (!out->running_legs)
@@ -432,7 +430,7 @@ static void flush_done(void *ctx, int result)
 	if (!out->running_legs) {
 		flush_ended(out);
 		flush_start(out);
-	} else if (out->tab.has_leg_states) {
+	} else {
 		out->callbacks->legs_lag(out->ctx, out->running_legs | out->failed_legs);
 	}
 }
@@ -441,10 +439,10 @@ static void flush_ended(struct outside *out)
 {
 	uint32_t i;
 
-	if (out->tab.has_leg_states && out->failed_legs)
+	if (out->failed_legs)
 		out->callbacks->legs_failed(out->ctx, out->failed_legs);
 	/* A device number of an earlier layout may belong to another device by now. */
-	if (out->tab.has_leg_states && out->is_flush_outdated)
+	if (out->is_flush_outdated)
 		out->flush_result = -ENXIO;
 	for (i = 0; i < out->running_count; i++)
 		out->callbacks->flushed(out->ctx, out->running[i], out->flush_result);

@@ -31,7 +31,7 @@ struct outside_callbacks {
 	void (*legs_known)(void *ctx, bool known);
 	/* A flush ended: 0, or negative errno of the first leg that failed. */
 	void (*flushed)(void *ctx, uint64_t id, int result);
-	/* Log format 2, before flushed(): the flush failed on these legs. */
+	/* Before flushed(): the flush failed on these legs. */
 	void (*legs_failed)(void *ctx, uint32_t legs);
 	/* Likewise: a leg has answered, and these have failed or have not answered yet. */
 	void (*legs_lag)(void *ctx, uint32_t legs);
@@ -55,12 +55,12 @@ void outside_destroy(struct outside *out);
  * @log_dev, as in the table line, leads to it and is borrowed. With NULL, all tables are read. */
 void outside_resumed(struct outside *out, const char *log_dev);
 
-/* The legs as clvmd names them: "major:minor,major:minor"; with log format 2, all of @images in
- * order. Returns 0 or -EINVAL with @err. */
+/* The legs as clvmd names them: "major:minor,major:minor", all of @images in order.
+ * Returns 0 or -EINVAL with @err. */
 int outside_legs_set(struct outside *out, const char *devs, uint32_t images,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* Flush every leg, or with log format 2 only @legs; ends in flushed(@id), at once with -ENXIO when
+/* Flush @legs; ends in flushed(@id), at once with -ENXIO when
  * the legs are not known. Flushes asked for while one runs share the next one. At most
  * OUTSIDE_FLUSHES_MAX (asserted). */
 #define OUTSIDE_FLUSHES_MAX	16u

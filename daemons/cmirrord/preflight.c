@@ -34,7 +34,7 @@ struct preflight {
 	struct list link;
 	struct helper *helper;		/* once its turn has come */
 	uint64_t late_ms;		/* 0 once the probes are over */
-	struct probe probe[LEGS_MAX];	/* the copies in survey.unreadable have not answered */
+	struct probe probe[LEGS_MAX];	/* the copies in check.unreadable have not answered */
 	struct log_check check;
 	char name[NAME_BYTES];		/* how people know the log */
 	int result;
@@ -91,41 +91,23 @@ static void outsiders_put(struct host *host, struct ctl_conn *conn, const struct
  * boot id of a running slot, among @slots or NULL, that this cluster cannot account for.
  */
 static void reply(struct host *host, struct ctl_conn *conn, int result, const struct cm_errmsg *err,
-		  const struct log_survey *survey, const struct disk_slot *slots)
+		  const struct disk_slot *slots)
 {
 	if (result) {
 		ctl_error(conn, result, "%s", err->text);
 	} else {
 		ctl_ok(conn);
 		ctl_put(conn, "client", "%s", host->kmc ? "kmod" : "connector");
-		if (slots && !survey->is_running && !host->is_local)
+		if (slots && !host->is_local)
 			outsiders_put(host, conn, slots);
 	}
-	log_survey_put(conn, survey);
 	ctl_end(conn);
-}
-
-/* What is known without reading the log. */
-static struct log_survey survey_begin(struct host *host, const char *uuid)
-{
-	const struct mlog *mlog = mlog_find(host, uuid);
-	struct log_survey survey = { .is_running = cmn_is_log_run(host->cmn, uuid) };
-	struct cml_legs_status legs;
-
-	if (!mlog)
-		return survey;
-	cml_legs_status(mlog->cml, &legs);
-	survey.format = legs.set.count ? 2 : 1;
-	survey.has_record = legs.states.gen;
-	survey.is_degraded = log_check_is_degraded(&legs.states, leg_set_all(&legs.set));
-	return survey;
 }
 
 void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_req *req)
 {
 	const char *uuid = ctl_req_get(req, "uuid");
 	struct cm_errmsg err = {.text = ""};
-	struct log_survey survey;
 	struct kabi_ctr ctr;
 	bool is_known = false;
 	int r;
@@ -146,8 +128,7 @@ void preflight_start(struct host *host, struct ctl_conn *conn, const struct ctl_
 			return;		/* device_done() answers */
 		cm_err_set(&err, "log device %s cannot be examined: %s", ctr.dev, cm_strerror(r));
 	}
-	survey = survey_begin(host, uuid);
-	reply(host, conn, r, &err, &survey, NULL);
+	reply(host, conn, r, &err, NULL);
 }
 
 /* Through the CTR line that will be loaded: what is refused there is refused here, in the same
@@ -227,7 +208,7 @@ static int device_start(struct host *host, struct ctl_conn *conn, const struct c
 	pre->check.is_local = host->is_local;
 	memcpy(pre->check.machine_id, host->id.machine_id, sizeof(pre->check.machine_id));
 	(void)snprintf(pre->check.uuid, sizeof(pre->check.uuid), "%s", ctl_req_get(req, "uuid"));
-	pre->check.survey = survey_begin(host, pre->check.uuid);
+	pre->check.is_running = cmn_is_log_run(host->cmn, pre->check.uuid);
 	(void)snprintf(pre->name, sizeof(pre->name), "%s", name && *name ? name : ctr->dev);
 	list_add_tail(&host->preflights, &pre->link);
 	probe_start(pre);
@@ -251,7 +232,7 @@ static void thread_start(struct preflight *pre)
 static void probe_start(struct preflight *pre)
 {
 	pre->late_ms = loop_now_ms(pre->host->loop) + ANSWER_MS;
-	for_each_leg(nr, log_copies_of(&pre->check.ctr)) {
+	for_each_leg(nr, pre->check.ctr.legs.set.logs) {
 		struct offside_job job = {.op = OFFSIDE_READ};
 		struct probe *probe = &pre->probe[nr];
 		char name[KABI_DEV_MAX];
@@ -263,7 +244,7 @@ static void probe_start(struct preflight *pre)
 		probe->pre = pre;
 		probe->job = offside_start(pre->host->off, &job, probe_done, probe);
 		if (probe->job)
-			pre->check.survey.unreadable |= leg_bit(nr);
+			pre->check.unreadable |= leg_bit(nr);
 	}
 }
 
@@ -274,7 +255,7 @@ static void probe_done(void *ctx, int result)
 	struct preflight *pre = probe->pre;
 
 	(void)result;
-	pre->check.survey.unreadable &= ~leg_bit((uint32_t)(probe - pre->probe));
+	pre->check.unreadable &= ~leg_bit((uint32_t)(probe - pre->probe));
 	preflights_advance(pre->host, loop_now_ms(pre->host->loop));
 }
 
@@ -282,9 +263,9 @@ static void probe_done(void *ctx, int result)
 static bool probes_end(struct preflight *pre)
 {
 	pre->late_ms = 0;
-	for_each_leg(nr, pre->check.survey.unreadable)
+	for_each_leg(nr, pre->check.unreadable)
 		offside_forget(pre->host->off, pre->probe[nr].job);
-	if (pre->check.survey.unreadable != log_copies_of(&pre->check.ctr))
+	if (pre->check.unreadable != pre->check.ctr.legs.set.logs)
 		return true;
 	pre->result = -ETIMEDOUT;
 	cm_err_set(&pre->check.err, "log %s does not answer for %u s: a path to it hangs",
@@ -307,7 +288,7 @@ static void preflights_advance(void *ctx, uint64_t now_ms)
 
 		if (pre->helper)
 			continue;
-		if (pre->check.survey.unreadable && now_ms < pre->late_ms) {
+		if (pre->check.unreadable && now_ms < pre->late_ms) {
 			next_ms = pre->late_ms < next_ms ? pre->late_ms : next_ms;
 		} else if ((pre->late_ms && !probes_end(pre)) || ctl_is_closed(pre->conn)) {
 			preflight_end(pre);
@@ -334,8 +315,8 @@ static void preflight_end(struct preflight *pre)
 {
 	list_del(&pre->link);
 	pre->check.err = node_names_expand(pre->host->clu, pre->check.err.text);
-	reply(pre->host, pre->conn, pre->result, &pre->check.err, &pre->check.survey,
-	      pre->check.slot);
+	reply(pre->host, pre->conn, pre->result, &pre->check.err,
+	      pre->check.is_running ? NULL : pre->check.slot);
 	free(pre);
 }
 

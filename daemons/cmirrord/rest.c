@@ -89,7 +89,7 @@ int rest_begin(struct mlog *mlog)
 	if (!mlog->has_run || instance_in(mlog, REG_RESUMED) || instance_in(mlog, REG_OWES_RESUME))
 		return -EBUSY;
 	/* A pin keeps the log in use after the suspend. */
-	if (mlog->ctr.legs.set.count && !mlog_has_left(mlog))
+	if (!mlog_has_left(mlog))
 		return -EBUSY;
 	instances_move(mlog, REG_SUSPENDED, REG_AT_REST);
 	return 0;

@@ -55,7 +55,7 @@ static int memory_init(struct cml *log)
 		r = cml_recent_alloc(&log->recent, log->region_count);
 	if (!r)
 		r = bits_alloc(&log->oos, log->region_count);
-	if (!r && cml_has_legs(log))
+	if (!r)
 		r = bits_alloc(&log->legs.copied.regions, log->region_count);
 	if (!r)
 		r = cml_pages_alloc(&log->slot_pages, log->geom.map_pages);
@@ -90,9 +90,15 @@ static int geom_init(struct cml *log, struct cm_errmsg *err)
 
 int cml_create(const struct cml_config *config, struct cml **out, struct cm_errmsg *err)
 {
-	struct cml *log = calloc(1, sizeof(*log));
+	struct cml *log;
 	int r;
 
+	if (!config->ctr.legs.set.count) {
+		cm_err_set(err, "log %s: the table has no leg states, like one that release 0.4.0 "
+			   "has loaded; activate the mirror again", config->uuid);
+		return CM_E_KABI_ARGS;
+	}
+	log = calloc(1, sizeof(*log));
 	if (!log)
 		return -ENOMEM;
 	log->cfg = *config;
@@ -104,7 +110,7 @@ int cml_create(const struct cml_config *config, struct cml **out, struct cm_errm
 	log->legs.set = config->ctr.legs.set;
 	log->legs.witness = config->witness;
 	log->legs.domains = config->domains;
-	log->legs.has_run = config->has_run && cml_has_legs(log);
+	log->legs.has_run = config->has_run;
 	r = geom_init(log, err);
 	if (!r)
 		r = persist_init(log, err);
@@ -148,8 +154,6 @@ void cml_reset_shared(struct cml *log)
 	log->sb_inflight = false; /* one that failed is never done */
 	log->sb_change = log->sb_inflight_change = 0;
 	log->sb_copy_change[0] = log->sb_copy_change[1] = 0;
-	log->gen = log->cfg.ctr.gen;
-	log->legs_hash = log->cfg.ctr.legs_hash;
 	memset(&log->legs.run, 0, sizeof(log->legs.run));
 	cml_open_abort(log);
 	cml_work_reset(log);
@@ -300,9 +304,8 @@ uint64_t cml_hash(const struct cml *log)
 		hash = cm_hash64(hash, log->slots[i].boot_id, 16);
 	}
 	hash += log->legs.run.are_equal ? 2 : 0;
-	if (cml_has_legs(log))
-		hash = cm_hash64(hash + log->legs.run.is_committed, legs_states(log),
-				 sizeof(struct leg_states));
+	hash = cm_hash64(hash + log->legs.run.is_committed, legs_states(log),
+			 sizeof(struct leg_states));
 	hash = hash_members(log, hash);
 	return hash_claims(log, hash);
 }
@@ -381,7 +384,7 @@ void cml_status(const struct cml *log, struct cml_status *status)
 	}
 	status->unproven_count = cml_unproven_count(log);
 	status->mark_count = log->mark_count;
-	status->gen = log->gen;
+	status->gen = log->cfg.ctr.gen;
 	status->epoch = log->epoch;
 	status->log_failed = log->log_failed || cml_has_failed_log(log);
 	status->holds_writes = cml_has_failed_log(log) && !log->log_failed;

@@ -164,7 +164,6 @@ void cml_claims_unfreeze(struct cml *log)
  */
 bool cml_claims_allowed(const struct cml *log)
 {
-	const struct cml_mem *first = NULL;
 	uint32_t i;
 
 	if (!log->has_tables || !log->cmn->is_settled || cml_unproven_count(log) ||
@@ -177,9 +176,6 @@ bool cml_claims_allowed(const struct cml *log)
 			continue;
 		if (!mem->is_whole || mem->is_presuspended || mem->is_leg_failed)
 			return false;
-		if (first && (mem->gen != first->gen || mem->legs_hash != first->legs_hash))
-			return false; /* hazard L12 */
-		first = mem;
 	}
 	return true;
 }

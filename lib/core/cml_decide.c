@@ -113,10 +113,6 @@ static const char *doubt(const struct cml *log)
 	for (i = 0; i < 2; i++)
 		if (open->sb_result[i] == CM_E_DISK_VERSION)
 			return "the log was written by a later version of cmirror; update it here";
-	/* Its first leg may be stale. */
-	for (i = 0; i < 2 && !cml_has_legs(log); i++)
-		if (is_ours(log, i) && open->sb[i].has_legs && open->sb[i].state != DISK_SB_CLEAN)
-			return "the log is in use with format 2; activate the mirror with lvchange";
 	for (i = 0; i < 2; i++)
 		if (open->sb_unread[i] && !pick(log, is_current))
 			return unreadable;
@@ -141,14 +137,11 @@ static bool is_used_elsewhere(const struct cml *log, const struct disk_sb *sb)
 static bool is_for_other_legs(const struct cml *log, const struct disk_sb *sb)
 {
 	/* The formats differ in gen=, but not in their bitmaps, so the conversion keeps those. */
-	bool is_conversion = !sb->has_legs && cml_has_legs(log);
-
-	if (sb->gen != log->cfg.ctr.gen && !is_conversion)
+	if (sb->gen != log->cfg.ctr.gen && sb->has_legs)
 		return true;
 	if (sb->legs_hash == log->cfg.ctr.legs_hash)
 		return false;
-	return !sb->has_legs || !cml_has_legs(log) ||
-	       !legs_keep_bitmap(&log->legs.set, &log->legs.open.choice);
+	return !sb->has_legs || !legs_keep_bitmap(&log->legs.set, &log->legs.open.choice);
 }
 
 /*

@@ -226,8 +226,7 @@ static bool is_worth_waiting(const struct cml *log)
 		return false;
 	if (legs_tick_holds_leave(log) && !is_flush_late(log))
 		return true;
-	if (is_alone(log) && cml_has_legs(log) && !log->legs.run.is_committed &&
-	    !cml_unproven_count(log))
+	if (is_alone(log) && !log->legs.run.is_committed && !cml_unproven_count(log))
 		return true;
 	if (is_alone(log))
 		return !log->owns_oos || !log->oos_ready;
@@ -249,7 +248,7 @@ static bool may_land(const struct cml *log)
 /* Without a seal, the next start would keep only the first leg current. */
 static bool needs_seal(const struct cml *log)
 {
-	return cml_has_legs(log) && log->oos_count && legs_copy_to_current(log);
+	return log->oos_count && legs_copy_to_current(log);
 }
 
 static void drain_pump(struct cml *log)

@@ -184,8 +184,6 @@ struct cml_mem {
 	bool is_leg_failed;
 	bool is_log_failed; /* its own path to the log device */
 	bool is_replay;
-	uint32_t gen;
-	uint64_t legs_hash;
 	uint64_t resume_epoch; /* log->merge_epoch its kernel has resumed at */
 	/* not replicated */
 	struct wire_leg_ack leg_ack;
@@ -366,8 +364,6 @@ struct cml_km {
 	bool copies_lost; /* it is copying for a claim that nobody knows any more */
 	uint64_t wanted; /* region + 1 for whose copy a read waits, or 0 */
 	uint64_t oos_lo, oos_hi; /* changed since */
-	/* Regions + 1 for which OOS_SET was sent, and has not come back; 0 = a free place */
-	uint64_t failed[CMIRROR_LIST_MAX];
 };
 
 struct cml_admin {
@@ -422,8 +418,6 @@ struct cml {
 	uint64_t merge_epoch;
 	uint64_t epoch;
 	uint32_t sb_flags;
-	uint32_t gen;
-	uint64_t legs_hash;
 	uint32_t coordinator;
 	uint64_t last_change;
 	struct disk_slot slots[DISK_SLOTS_MAX];
@@ -496,11 +490,6 @@ struct cml {
 	uint64_t progress_ms, progress_count;
 	struct cml_legs legs;
 };
-
-static inline bool cml_has_legs(const struct cml *log)
-{
-	return log->legs.set.count;
-}
 
 static inline const struct leg_states *legs_states(const struct cml *log)
 {
@@ -727,8 +716,6 @@ const struct cml_token *cml_token_find(const struct cml_inst *inst, uint64_t reg
 void cml_token_close(struct cml_inst *inst, uint64_t region_nr);
 void cml_token_close_all(struct cml_inst *inst);
 
-/* A write of ours failed there. False: every member knows already, and nothing was sent. */
-bool cml_failure_send(struct cml *log, uint64_t region_nr);
 
 /* ---- cml_kmod.c ---- */
 struct cml_claim;
@@ -745,7 +732,6 @@ void cml_km_claim(struct cml *log, const struct cml_claim *claim); /* own, grant
 void cml_km_claim_over(struct cml *log, const struct cml_claim *claim);
 void cml_km_claim_cut(struct cml *log, uint64_t claim_id); /* hand out no more of it */
 void cml_km_region_out(struct cml *log, const struct cml_claim *claim, uint64_t region_nr);
-void cml_km_failed_heard(struct cml *log, uint64_t region_nr); /* our OOS_SET has come back */
 
 /* ---- cml_slot.c ---- */
 bool cml_slot_is_durable(const struct cml *log); /* all of its marks */

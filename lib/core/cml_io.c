@@ -76,7 +76,7 @@ uint32_t cml_io_room(const struct cml *log)
 
 	if (room > CML_IO_MAX - log->io_busy)
 		room = CML_IO_MAX - log->io_busy;
-	for (uint32_t i = 0; cml_has_legs(log) && i < RECORD_BUFFERS; i++)
+	for (uint32_t i = 0; i < RECORD_BUFFERS; i++)
 		room -= !log->io[i].is_used;
 	return room;
 }
@@ -85,7 +85,7 @@ struct cml_io *cml_io_get(struct cml *log, enum cml_io_kind kind, uint32_t arg)
 {
 	struct cmn_pool *pool = &log->cmn->pool;
 	struct cml_io *io;
-	uint32_t i = cml_has_legs(log) && kind != CML_IO_RECORD ? RECORD_BUFFERS : 0;
+	uint32_t i = kind != CML_IO_RECORD ? RECORD_BUFFERS : 0;
 
 	while (i < CML_IO_MAX && log->io[i].is_used)
 		i++;
@@ -386,7 +386,7 @@ void cml_io_done(struct cml *log, uint64_t id, int result)
 
 void cml_io_pump(struct cml *log)
 {
-	if (!cml_has_legs(log) || !log->io_busy)
+	if (!log->io_busy)
 		return;
 	for (struct cml_io *io = log->io; io < log->io + CML_IO_MAX; io++) {
 		if (!io->is_used || !io->is_write || io->is_late)

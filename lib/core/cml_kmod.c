@@ -69,7 +69,6 @@ static uint8_t mode_now(const struct cml *log)
 /*
  * Reads may use any leg only while the out-of-sync bitmap covers every region whose legs differ.
  * It does not before a failed node's dirty bits are merged, or a new coordinator has read the log.
- * With log format 1, a member may write one leg before we hear of it.
  */
 static bool may_balance(const struct cml *log)
 {
@@ -77,7 +76,7 @@ static bool may_balance(const struct cml *log)
 	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
 		if (mem->client != WIRE_CLIENT_KMOD && mem->cut_off_until_ms > log->cmn->now_ms)
 			return false;
-	return cml_has_legs(log) && cmn_can_serve(log->cmn) && cml_is_whole(log) &&
+	return cmn_can_serve(log->cmn) && cml_is_whole(log) &&
 	       !cml_unproven_count(log) && !log->oos_is_orphan;
 }
 
@@ -217,7 +216,6 @@ void cml_km_lend(struct cml *log, const struct cml_inst *inst)
 	legs_kernel_start(log);
 	mode_push(log);
 	claims_push(log);
-	memset(log->km.failed, 0, sizeof(log->km.failed));
 	bits_fill(&log->dirty, false);
 	log->batch_flushing = false;
 	cml_marks_forget(log);
@@ -314,23 +312,21 @@ static void presuspend(struct cml *log, struct cml_inst *inst)
 }
 
 /* It ran before we did, and ends before it could be lent the slot that it writes. */
-static void never_lent(struct cml *log, struct cml_inst *inst, const struct kmod_look *look)
+static void never_lent(struct cml *log, struct cml_inst *inst)
 {
 	if (inst->state != CML_INST_RESUMING || !inst->is_replay)
 		return;
 	cml_pend_answer_type(log, inst, KABI_RESUME, 0);
 	inst->state = CML_INST_RUNNING;
 	inst->is_replay = false;
-	if (look->failed_count)
-		cml_inst_has_nosync(log, inst, CML_NOSYNC_FAILED);
 }
 
 /* Who leaves last is told by the order of the PRESUSPENDED: it comes first, seen or not. */
-static void stop(struct cml *log, struct cml_inst *inst, const struct kmod_look *look)
+static void stop(struct cml *log, struct cml_inst *inst)
 {
 	struct kabi_req req = request(inst, KABI_POSTSUSPEND);
 
-	never_lent(log, inst, look);
+	never_lent(log, inst);
 	presuspend(log, inst);
 	if (log->km.luid == inst->luid)
 		given_back(log);
@@ -367,7 +363,7 @@ static void look_life(struct cml *log, struct cml_inst *inst, const struct kmod_
 		return;
 	}
 	if (look->ask & CMIRROR_ASK_STOP)
-		stop(log, inst, look);
+		stop(log, inst);
 	else if (look->ask & CMIRROR_ASK_RESUME && is_unstarted(inst))
 		resume(log, inst, false);
 	else if (runs && inst->state == CML_INST_NEW)
@@ -420,42 +416,6 @@ static bool copies_lost(const struct cml *log, const struct kmod_look *look)
 	return false;
 }
 
-static uint64_t *failed_place(struct cml *log, uint64_t value)
-{
-	uint32_t i;
-
-	for (i = 0; i < CMIRROR_LIST_MAX; i++)
-		if (log->km.failed[i] == value)
-			return &log->km.failed[i];
-	return NULL;
-}
-
-/* One for which there is no place is told again after the next FAILED_DONE. */
-static void look_failed(struct cml *log, struct cml_inst *inst, uint64_t region_nr)
-{
-	uint64_t *place = failed_place(log, 0);
-
-	if (region_nr >= log->region_count || !place || failed_place(log, region_nr + 1))
-		return;
-	*place = region_nr + 1;
-	cml_inst_has_nosync(log, inst, CML_NOSYNC_FAILED);
-	if (!cml_failure_send(log, region_nr))
-		cml_km_failed_heard(log, region_nr);
-}
-
-void cml_km_failed_heard(struct cml *log, uint64_t region_nr)
-{
-	struct kmod_push what = { .type = KMOD_PUSH_FAILED_DONE, .region_nr = region_nr };
-	uint64_t *place = failed_place(log, region_nr + 1);
-
-	if (!log->km.luid || !place)
-		return;
-	*place = 0;
-	cml_km_pump(log); /* it is out of sync by our word before it is no longer by its own */
-	push(log, &what);
-	mode_push(log); /* while it had failures it took nothing for durable */
-}
-
 /* It is said of this table for as long as it lives; the device may be well again. */
 static void look_log_failed(struct cml *log, struct cml_persist_inst *kept)
 {
@@ -473,8 +433,6 @@ void cml_km_look(struct cml *log, const struct kmod_look *look)
 
 	if (!inst || inst->client != WIRE_CLIENT_KMOD)
 		return;
-	for (i = 0; log->km.luid == look->luid && i < look->failed_count; i++)
-		look_failed(log, inst, look->failed[i]);
 	legs_kernel_look(log, look);
 	look_life(log, inst, look);
 	if (log->km.luid != look->luid)

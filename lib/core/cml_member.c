@@ -307,8 +307,6 @@ static void mem_add(struct cml *log, const struct wire_msg *msg)
 	mem->nodeid = msg->sender;
 	mem->join_seq = msg->seq;
 	mem->client = msg->u.join.client;
-	mem->gen = msg->u.join.gen;
-	mem->legs_hash = msg->u.join.legs_hash;
 	mem->is_replay = msg->u.join.is_replay;
 	cml_throttle_again(log);
 }
@@ -317,7 +315,7 @@ static bool geometry_fits(struct cml *log, const struct wire_msg *msg)
 {
 	const struct wire_join *join = &msg->u.join;
 
-	if (cml_has_legs(log) && (join->gen != log->gen || join->legs_hash != log->legs_hash)) {
+	if (join->gen != log->cfg.ctr.gen || join->legs_hash != log->cfg.ctr.legs_hash) { /* L12 */
 		cmn_journal(log->cmn, log, CMN_LG_ERR,
 			    "node %u has other legs or another log format: refused; activate it "
 			    "there again", msg->sender);
@@ -510,16 +508,8 @@ void cml_health_deliver(struct cml *log, const struct wire_msg *msg)
 {
 	struct cml_mem *mem = cml_mem_find(log, msg->sender);
 
-	if (!mem)
-		return;
-	if (!msg->u.health.ok && !mem->is_leg_failed && !cml_has_legs(log)) {
-		cmn_journal(
-			log->cmn, log, CMN_LG_WARN,
-			"node %u reports a failed leg: recovery stops until the mirror is repaired",
-			msg->sender);
-		cml_notice(log, CMN_NOTICE_LEG_FAILED, msg->sender, 0);
-	}
-	mem->is_leg_failed = !msg->u.health.ok;
+	if (mem)
+		mem->is_leg_failed = !msg->u.health.ok;
 }
 
 /* ---- views ---- */
@@ -693,8 +683,7 @@ void cml_founder_check(struct cml *log)
 	if (!log->cmn->is_settled || founder_of(dir) != self || log->open.step != CML_OPEN_NONE)
 		return;
 	joiners_keep(log);
-	if (cml_has_legs(log)) /* a slot from an aborted join has no copies to be written to */
-		cml_slot_unread(log);
+	cml_slot_unread(log); /* a slot from an aborted join has no copies to be written to */
 	log->has_tables = true;
 	log->coordinator = self;
 	cml_open_start(log);

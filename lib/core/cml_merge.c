@@ -503,7 +503,7 @@ void cml_merge_pump(struct cml *log)
 		return;
 	}
 	/* A takeover may wait for a failed log copy, and the commit of that for the proof. */
-	if (!cmn_can_serve(log->cmn) || (!log->oos_ready && !cml_has_legs(log)) || !log->owns_oos)
+	if (!cmn_can_serve(log->cmn) || !log->owns_oos)
 		return;
 	for (i = 0; i < DISK_SLOTS_MAX; i++)
 		slot_pump(log, i);

@@ -182,15 +182,9 @@ void cml_oos_done(struct cml *log, struct cml_io *io)
 
 static void own_delivered(struct cml *log, const struct wire_msg *msg)
 {
-	uint64_t first = msg->u.oos_set.first;
-	uint32_t i;
-
 	log->oos_set_delivered = msg->seq;
 	if (msg->u.oos_set.cause == WIRE_OOS_FAILED && log->failures_in_flight)
 		log->failures_in_flight--;
-	for (i = 0; i < msg->blob_bytes * 8; i++)
-		if (cml_bit_get(msg->blob, i) && first + i < log->region_count)
-			cml_km_failed_heard(log, first + i);
 }
 
 void cml_oos_set_deliver(struct cml *log, const struct wire_msg *msg)

@@ -335,10 +335,7 @@ static void own_pump(struct cml *log)
 		return;
 	if (!log->cfg.is_core)
 		cml_state_set(log, CML_ST_OPENING, "reads the log device");
-	if (cml_has_legs(log))
-		legs_open_start(log);
-	else
-		cml_open_read(log);
+	legs_open_start(log);
 }
 
 void cml_open_pump(struct cml *log)
@@ -351,7 +348,7 @@ void cml_open_pump(struct cml *log)
 	if (log->cfg.is_core && log->owns_oos && open->step != CML_OPEN_ANNOUNCE &&
 	    is_core_unknown(log))
 		cml_slots_guess(log);
-	if (cml_has_legs(log) && !legs_split_holds_open(log))
+	if (!legs_split_holds_open(log))
 		legs_open_pump(log);
 	if (open->step == CML_OPEN_SLOT && log->cfg.is_core) {	/* it has no superblock */
 		if (!slot_prepare(log))

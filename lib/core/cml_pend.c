@@ -169,13 +169,13 @@ static bool is_failure_known(const struct cml *log, uint64_t region_nr)
 	       bits_test(&log->oos, region_nr) && !cml_claim_at(log, region_nr);
 }
 
-bool cml_failure_send(struct cml *log, uint64_t region_nr)
+static void failure_send(struct cml *log, uint64_t region_nr)
 {
 	struct wire_msg set = { .type = WIRE_OOS_SET };
 	uint8_t byte = (uint8_t)(1u << (region_nr % 8));
 
 	if (is_failure_known(log, region_nr))
-		return false;
+		return;
 	set.u.oos_set.cause = WIRE_OOS_FAILED;
 	set.u.oos_set.first = region_nr - region_nr % 8;
 	set.blob = &byte;
@@ -183,13 +183,12 @@ bool cml_failure_send(struct cml *log, uint64_t region_nr)
 	cmn_send(log->cmn, log, &set);
 	log->failures_in_flight += cml_is_whole(log);
 	cml_health_send(log);
-	return true;
 }
 
 static void write_failed(struct cml *log, struct cml_inst *inst, const struct cml_pending *pend)
 {
 	cml_inst_has_nosync(log, inst, CML_NOSYNC_FAILED);
-	(void)cml_failure_send(log, pend->region_nr[0]);
+	failure_send(log, pend->region_nr[0]);
 }
 
 /* To a mark. The kernel does not look at the answer to a failed write: it goes on with one leg. */
@@ -280,7 +279,7 @@ void cml_req_set_sync(struct cml *log, struct cml_inst *inst, const struct kabi_
 		cml_reply(log, req->luid, req->seq, req->type, 0);
 		if (req->in_sync)
 			return;
-		(void)cml_failure_send(log, req->region_nr[0]);
+		failure_send(log, req->region_nr[0]);
 		return;
 	}
 	cml_pend_add(inst, req, log->cmn->now_ms, &is_new);

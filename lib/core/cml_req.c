@@ -107,8 +107,7 @@ uint64_t cml_hint(const struct cml *log)
 static bool in_sync_answer(const struct cml *log, const struct cml_inst *inst, uint64_t region_nr)
 {
 	/* A write must reach every current leg. Reads of the other legs go to the source. */
-	if (cml_has_legs(log) &&
-	    (!legs_is_first_copy(&log->legs.set, legs_states(log)) || !legs_are_settled(log)))
+	if (!legs_is_first_copy(&log->legs.set, legs_states(log)) || !legs_are_settled(log))
 		return true;
 	if (!cml_any_leg_failed(log) || !cml_is_whole(log) || cml_work_is_copied(log, region_nr))
 		return true; /* copied, not released yet: 0 would make one leg newer again */
@@ -211,7 +210,7 @@ static void req_sync_count(struct cml *log, struct cml_inst *inst, const struct 
 	if (inst->state == CML_INST_RUNNING && cml_is_whole(log))
 		v = log->region_count - log->oos_count;
 	/* A full count makes dm-mirror forget its leg errors, and write one leg where they were. */
-	if (v == log->region_count && cml_has_legs(log) &&
+	if (v == log->region_count &&
 	    (legs_stale(log) || log->persist->inst[inst - log->inst].has_nosync || inst->is_barred))
 		v--;
 	if (v == log->region_count && log->failures_in_flight)
@@ -295,8 +294,7 @@ static void req_dtr(struct cml *log, struct cml_inst *inst)
 	kept->is_running = 0;
 	legs_table_removed(log);
 	/* A late request has replayed a table that was replaced. Its successor may run for long. */
-	if (has_failed && cml_has_legs(log) && cml_is_whole(log) && log->slot_ready &&
-	    cml_has_running(log)) {
+	if (has_failed && cml_is_whole(log) && log->slot_ready && cml_has_running(log)) {
 		log->legs.run.missed.doubts++;
 		return;
 	}

@@ -31,14 +31,14 @@ static void sb_fill(const struct cml *log, struct disk_sb *sb, uint32_t state)
 	sb->seq = log->sb_seq;
 	sb->epoch = log->epoch;
 	sb->state = state;
-	sb->gen = log->gen;
-	sb->legs_hash = log->legs_hash;
+	sb->gen = log->cfg.ctr.gen;
+	sb->legs_hash = log->cfg.ctr.legs_hash;
 	sb->dev_bytes = log->geom.dev_bytes;
 	sb->region_count = log->region_count;
 	sb->region_size_sect = log->geom.region_size_sect;
 	sb->slot_count = log->geom.slot_count;
 	sb->flags = log->sb_flags;
-	sb->has_legs = cml_has_legs(log);
+	sb->has_legs = true;
 	if (log->cmn->cfg.fencing == WIRE_FENCING_OFF_ALLOWED)
 		sb->flags |= DISK_SB_F_NO_FENCING;
 	memcpy(sb->uuid, log->cfg.uuid, sizeof(sb->uuid));

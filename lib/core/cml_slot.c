@@ -364,47 +364,10 @@ static void work_flushed(struct cml *log, uint64_t id, int result)
 				memset(log->work[i].done, 0, sizeof(log->work[i].done));
 }
 
-/* Or has nobody asked it: no process for it, no memory, no device? */
-static bool is_of_disk(int result)
-{
-	static const int others[] = { 0,       -EAGAIN, -EPIPE,  -ENOMEM, -EMFILE,
-				      -ENFILE, -ENXIO,  -ENODEV, -ENOENT };
-	uint32_t i;
-
-	for (i = 0; i < CM_ARRAY_COUNT(others) && result != others[i]; i++)
-		;
-	return i == CM_ARRAY_COUNT(others);
-}
-
-/*
- * A disk that could not write what its cache held says so once: the next flush succeeds, and marks
- * would go whose data are on one leg only. So none goes, and the tables count as such that have
- * failed: they are replaced, and what is marked then is copied. (The module does it by itself.)
- */
-static void flush_failed(struct cml *log, uint64_t id, int result)
-{
-	uint32_t i;
-
-	if (cml_has_legs(log)) /* the host has named the legs */
-		return;
-	if (!is_of_disk(result) || log->km.luid || !log->mark_count)
-		return;
-	if (log->leave.step != CML_LEAVE_NONE) {
-		log->leave.has_nosync |= id != log->leave.flush_id;
-		return;
-	}
-	log->unswept_failed = true;
-	for (i = 0; i < CML_LUIDS_MAX; i++)
-		if (log->inst[i].is_used && log->inst[i].state == CML_INST_RUNNING)
-			cml_inst_has_nosync(log, &log->inst[i], CML_NOSYNC_FAILED);
-	cml_health_send(log);
-}
-
 void cml_legs_flushed(struct cml *log, uint64_t id, int result)
 {
 	legs_barrier_flushed(log, id);
 	log->legs.lagging = 0;
-	flush_failed(log, id, result);
 	if (log->batch_flushing && id == log->batch_flush_id) {
 		batch_end(log, !result);
 		return;

@@ -29,8 +29,8 @@ static void members_put(const struct cml *log, struct wire_tables *tables)
 			.is_presuspended = mem->is_presuspended,
 			.is_leg_failed = mem->is_leg_failed,
 			.is_replay = mem->is_replay,
-			.gen = mem->gen,
-			.legs_hash = mem->legs_hash,
+			.gen = log->cfg.ctr.gen,
+			.legs_hash = log->cfg.ctr.legs_hash,
 			.resume_epoch = mem->resume_epoch,
 			.is_log_failed = mem->is_log_failed,
 		};
@@ -63,7 +63,6 @@ uint32_t cml_tables_put(const struct cml *log, uint8_t *buf)
 {
 	struct wire_tables *tables = log->cmn->tables;
 
-	tables->version = cml_has_legs(log) ? WIRE_TABLES_VERSION : WIRE_TABLES_VERSION_MIN;
 	tables->legs = log->legs.run.states;
 	tables->is_committed = log->legs.run.is_committed;
 	tables->has_unknown_copies = log->legs.run.has_unknown_copies;
@@ -123,8 +122,6 @@ static bool claims_fit(const struct cml *log, const struct wire_tables *tables)
 
 static bool legs_fit(const struct cml *log, const struct wire_tables *tables)
 {
-	if (!cml_has_legs(log))
-		return !tables->legs.gen;
 	return leg_states_ok(&tables->legs, leg_set_all(&log->legs.set)) &&
 	       legs_can_lose(&log->legs.set, &tables->legs, 0);
 }
@@ -146,8 +143,6 @@ static void members_get(struct cml *log, const struct wire_tables *tables)
 			.is_presuspended = member->is_presuspended,
 			.is_leg_failed = member->is_leg_failed,
 			.is_replay = member->is_replay,
-			.gen = member->gen,
-			.legs_hash = member->legs_hash,
 			.resume_epoch = member->resume_epoch,
 			.is_log_failed = member->is_log_failed,
 		};

@@ -13,14 +13,10 @@ static void wait_note(struct cml_wait *wait, enum cml_wait_cause cause, uint32_t
 
 static enum cml_wait_cause member_wait(const struct cml *log, const struct cml_mem *mem)
 {
-	const struct cml_mem *self = cml_mem_find_c(log, log->cmn->cfg.nodeid);
-
 	if (mem->is_log_failed && mem->nodeid == log->coordinator)
 		return CML_WAIT_LOG_FAILED;
 	if (mem->is_leg_failed)
 		return CML_WAIT_LEG_FAILED;
-	if (mem->gen != self->gen || mem->legs_hash != self->legs_hash)
-		return CML_WAIT_LEGS_DIFFER;
 	if (!mem->is_whole)
 		return CML_WAIT_JOINING;
 	if (mem->is_presuspended)

@@ -155,7 +155,7 @@ struct cml_config {
 	 */
 	void *persist;
 	bool persist_is_old;
-	/* Log format 2: what this node's witness file holds; count 0 = nothing. */
+	/* What this node's witness file holds; count 0 = nothing. */
 	struct leg_record witness;
 	struct leg_domains domains;
 	/* This log replaces one of another shape, of which cml_has_run() was true. */
@@ -245,7 +245,6 @@ enum cmn_ev_type {
 	/* The administrator confirms that the machines which had @nodeid before its present one
 	 * are off. It takes effect on a log's coordinator; no message is sent. */
 	CMN_EV_CONFIRM_OFF,
-	/* The next ones are for a @log of format 2 only. */
 	CMN_EV_PIN,		/* @pin; poll cml_legs_status() for the result */
 	CMN_EV_UNPIN,
 	/* I/O to @legs has failed here, with @result if known. The module reports by itself. */
@@ -379,7 +378,7 @@ struct cmn_effect {
 	uint64_t off;
 	uint64_t luid;
 	uint32_t nodeid;
-	/* Log format 2. DISK_*: the leg whose log copy is meant. The writes to several copies
+	/* DISK_*: the leg whose log copy is meant. The writes to several copies
 	 * share one @buf and differ in @id. */
 	uint32_t leg;
 	/* FLUSH_LEGS: only these legs. Report those that fail first, by CMN_EV_LEGS_FAILED. */
@@ -483,7 +482,7 @@ void cml_status(const struct cml *log, struct cml_status *status);
 const char *cml_uuid(const struct cml *log);
 
 void cml_legs_status(const struct cml *log, struct cml_legs_status *status);
-/* 0; or with @err -EOPNOTSUPP (log format 1), -EINVAL (no such leg), -EAGAIN (no quorum, or not
+/* 0; or with @err -EINVAL (no such leg), -EAGAIN (no quorum, or not
  * joined); the first also -EBUSY (no current leg or log copy would remain). */
 int cml_may_offline(const struct cml *log, uint32_t legs, struct cm_errmsg *err) CM_MUST_CHECK;
 int cml_may_online(const struct cml *log, uint32_t legs, struct cm_errmsg *err) CM_MUST_CHECK;
@@ -498,7 +497,7 @@ enum cml_wait_cause {
 	CML_WAIT_FENCING,	/* the node left the membership without leaving the log */
 	CML_WAIT_MERGE,		/* the coordinator has yet to merge a stopped node's dirty bits */
 	CML_WAIT_LEG_FAILED,
-	CML_WAIT_LEGS_DIFFER,	/* the node runs a table with other legs than this node */
+	CML_WAIT_LEGS_DIFFER,	/* the node has not acknowledged the present leg states */
 	CML_WAIT_JOINING,
 	CML_WAIT_SUSPENDING,
 	CML_WAIT_LOG_WRITE,	/* the coordinator has yet to store the out-of-sync bitmap */

@@ -31,8 +31,7 @@ static uint64_t of_log(uint64_t hash, const struct cml *log)
 	hash = of_bits(hash, &log->oos, log->region_count);
 	hash = cml_pages_digest(&log->slot_pages, hash);
 	hash = cml_pages_digest(&log->oos_pages, hash);
-	if (cml_has_legs(log))
-		hash = cm_digest64(hash, &log->legs, sizeof(log->legs));
+	hash = cm_digest64(hash, &log->legs, sizeof(log->legs));
 	for (i = 0; i < CML_IO_MAX; i++)
 		ios += log->io[i].is_used ? of_io(&log->io[i]) : 0;
 	return cm_digest64(hash, &ios, sizeof(ios));

@@ -24,8 +24,8 @@ bool legs_allow_claims(const struct cml *log)
 {
 	bool is_settled = log->legs.run.is_committed || log->legs.run.tick.allows_claims;
 
-	return !cml_has_legs(log) || (is_settled && !legs_await_return(log) &&
-				      !(legs_states(log)->joining & log->legs.set.images));
+	return is_settled && !legs_await_return(log) &&
+	       !(legs_states(log)->joining & log->legs.set.images);
 }
 
 /* The dm-log format can only say where the other legs differ from the first. */
@@ -33,8 +33,7 @@ bool legs_allow_export(const struct cml *log)
 {
 	const struct leg_states *states = legs_states(log);
 
-	return !cml_has_legs(log) ||
-	       ((states->current & leg_bit(0)) && !states->joining && !states->untracked);
+	return (states->current & leg_bit(0)) && !states->joining && !states->untracked;
 }
 
 bool legs_copy_to_current(const struct cml *log)
@@ -237,7 +236,7 @@ void legs_deliver(struct cml *log, const struct wire_msg *msg)
 {
 	struct cml_mem *sender = cml_mem_find(log, msg->sender);
 
-	if (!cml_has_legs(log) || !sender || !sender->is_whole)
+	if (!sender || !sender->is_whole)
 		return;
 	if (msg->sender == log->cmn->cfg.nodeid)
 		legs_tick_message_delivered(log, msg->seq);
@@ -257,7 +256,6 @@ void legs_deliver(struct cml *log, const struct wire_msg *msg)
 
 void legs_event(struct cml *log, const struct cmn_event *ev)
 {
-	CM_ASSERT(cml_has_legs(log));
 	switch (ev->type) {
 	case CMN_EV_PIN:
 		legs_pin(log, ev->pin);
@@ -305,8 +303,6 @@ void legs_event(struct cml *log, const struct cmn_event *ev)
 
 void legs_pump(struct cml *log)
 {
-	if (!cml_has_legs(log))
-		return;
 	legs_table_pump(log);
 	if (!cml_is_whole(log) || log->leave.step == CML_LEAVE_SENT)
 		return;
@@ -318,8 +314,6 @@ uint64_t legs_deadline_ms(const struct cml *log)
 	const struct legs_run *run = &log->legs.run;
 	uint64_t soon_ms = log->cmn->now_ms + POLL_MS, due_ms, review_ms;
 
-	if (!cml_has_legs(log))
-		return UINT64_MAX;
 	if (run->states.current != leg_set_all(&log->legs.set) || legs_keep_marks(log))
 		return soon_ms;
 	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)

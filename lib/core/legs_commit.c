@@ -85,7 +85,7 @@ void legs_commit_pump(struct cml *log)
 	struct legs_run *run = &log->legs.run;
 	struct wire_msg msg = { .type = WIRE_LEG_COMMIT };
 
-	if (!cml_has_legs(log) || run->is_committed ||
+	if (run->is_committed ||
 	    !(legs_coordinates(log) || legs_marks_are_overdue(log)) ||
 	    run->commit.commit_view == log->cmn->view_nr ||
 	    legs_commit_blocker(log, false) || !legs_return_verify(log))

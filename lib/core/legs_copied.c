@@ -12,8 +12,6 @@ void legs_copied_add(struct cml *log, uint64_t region_nr)
 {
 	struct legs_copied *copied = &log->legs.copied;
 
-	if (!cml_has_legs(log))
-		return;
 	copied->count += !bits_test_and_set(&copied->regions, region_nr);
 	if (!copied->new_hi || region_nr < copied->new_lo)
 		copied->new_lo = region_nr;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * legs_int.h - the part of a log that exists only in format 2 (doc/internals/degraded.md).
+ * legs_int.h - the part of a log that deals with the states of its legs
+ * (doc/internals/degraded.md).
  * cml_int.h includes it. The transitions themselves are in lib/format/legs_rules.h.
  *
  *	legs_change.c	the replicated states: deliveries, and what follows from the states
@@ -23,8 +24,6 @@
  *	legs_io.c	which log copies a request goes to
  *	legs_table.c	dm-mirror's layouts, and pins
  *	legs_status.c	status and administration
- *
- * The questions below also answer for format 1, where nothing ever waits for a leg.
  */
 #ifndef CM_CORE_LEGS_INT_H
 #define CM_CORE_LEGS_INT_H
@@ -140,7 +139,7 @@ struct legs_barrier {
 };
 
 struct legs_copied {
-	struct bits regions;	/* allocated in format 2 */
+	struct bits regions;
 	uint64_t count;
 	uint64_t new_lo, new_hi;	/* encloses those of this generation */
 };

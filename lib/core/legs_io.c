@@ -21,8 +21,6 @@ uint32_t legs_io_copies(const struct cml *log, const struct cml_io *io)
 	const struct leg_set *set = &log->legs.set;
 	uint32_t complete = legs_complete_logs(set, &run->states) & ~run->skipped;
 
-	if (!cml_has_legs(log))
-		return leg_bit(0);
 	if (io->kind == CML_IO_SURVEY || io->kind == CML_IO_CHECK)
 		return leg_bit(legs_record_arg_leg(io->arg));
 	if (io->kind == CML_IO_TEST)

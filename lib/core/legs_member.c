@@ -55,8 +55,6 @@ void legs_kernel_start(struct cml *log)
 {
 	struct legs_run *run = &log->legs.run;
 
-	if (!cml_has_legs(log))
-		return;
 	run->member.pushed = (struct kmod_legs){ 0 };
 	run->member.has_looked = false;
 	run->member.kernel_barrier = 0;
@@ -69,8 +67,6 @@ void legs_kernel_look(struct cml *log, const struct kmod_look *look)
 {
 	struct legs_member *member = &log->legs.run.member;
 
-	if (!cml_has_legs(log))
-		return;
 	legs_tick_kernel_look(log, look);
 	log->legs.barrier.kernel_has = look->has_barriers;
 	if (log->km.luid == look->luid || (look->ask & CMIRROR_ASK_STOP))

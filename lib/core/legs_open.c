@@ -246,8 +246,6 @@ void legs_joined(struct cml *log, bool is_first)
 {
 	const struct leg_states *states = legs_states(log);
 
-	if (!cml_has_legs(log))
-		return;
 	log->legs.has_run = true;
 	log->legs.pin.force = log->legs.pin.marked = log->legs.run.unwritable = 0;
 	log->legs.run.tick.commit_ms = log->cmn->now_ms;

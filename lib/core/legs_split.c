@@ -109,7 +109,9 @@ uint64_t legs_split_review_ms(const struct cml *log)
 	uint32_t legs = legs_states(log)->current & legs_testable(log) & log->legs.set.images;
 	uint64_t due_ms = UINT64_MAX;
 
-	for_each_leg(nr, legs_are_several(legs) && log->cmn->is_settled ? legs : 0) {
+	if (!legs_are_several(legs) || !log->cmn->is_settled)
+		return due_ms;
+	for_each_leg(nr, legs) {
 		uint64_t review_ms = domains_review_ms(log->cmn, log->legs.domains.of[nr]);
 
 		if (review_ms > log->legs.run.tests.since_ms)

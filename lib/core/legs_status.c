@@ -27,8 +27,6 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 	const struct cml_legs *legs = &log->legs;
 
 	*status = (struct cml_legs_status){ .set = legs->set, .refusal_text = "" };
-	if (!cml_has_legs(log))
-		return;
 	status->domains = legs->domains;
 	status->pin = legs_pin_state(log);
 	status->layout = legs->run.promise;
@@ -71,10 +69,6 @@ void cml_legs_status(const struct cml *log, struct cml_legs_status *status)
 
 int cml_may_online(const struct cml *log, uint32_t legs, struct cm_errmsg *err)
 {
-	if (!cml_has_legs(log)) {
-		cm_err_set(err, "the mirror cannot run without a leg; cmirrorctl doctor says why");
-		return -EOPNOTSUPP;
-	}
 	if (!legs || (legs & ~leg_set_all(&log->legs.set))) {
 		cm_err_set(err, "the mirror has no such leg");
 		return -EINVAL;

@@ -100,7 +100,7 @@ static void pin_end(struct cml *log)
 
 void legs_table_starts(struct cml *log, struct cml_inst *inst)
 {
-	if (!cml_has_legs(log) || inst->is_early)
+	if (inst->is_early)
 		return;
 	log->legs.has_seen_table = true;
 	inst->is_barred = false;

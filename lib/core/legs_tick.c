@@ -20,8 +20,7 @@ void legs_tick_ask(struct cml *log)
 {
 	if (!legs_tick_is_owed(log))
 		log->legs.ticks.asked_ms = log->cmn->now_ms;
-	if (cml_has_legs(log))
-		log->legs.ticks.asked++;
+	log->legs.ticks.asked++;
 }
 
 bool legs_tick_demand(struct cml *log)
@@ -41,7 +40,7 @@ void legs_tick_kernel_start(struct cml *log)
 {
 	struct legs_ticks *ticks = &log->legs.ticks;
 
-	ticks->kernel_asked = ticks->kernel_done = cml_has_legs(log);
+	ticks->kernel_asked = ticks->kernel_done = 1;
 }
 
 void legs_tick_kernel_look(struct cml *log, const struct kmod_look *look)
@@ -157,6 +156,6 @@ bool legs_tick_holds_leave(const struct cml *log)
 {
 	const struct legs_member *member = &log->legs.run.member;
 
-	return cml_has_legs(log) && can_commit(log) && !member->refused && !legs_has_yielded(log) &&
+	return can_commit(log) && !member->refused && !legs_has_yielded(log) &&
 	       (is_needed(log) || member->is_witness_old || log->legs.is_witnessing);
 }

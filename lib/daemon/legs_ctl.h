@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * legs_ctl.h - cmirrord's control requests for logs of format 2, and their client.
+ * legs_ctl.h - cmirrord's control requests about leg states, and their client.
  *
  *	legs-status uuid=
  *	pin uuid= client=kmod|connector [wants_layout=1] [missing=] [force=]
@@ -20,8 +20,8 @@
  * `report` include kind=leg-changed, with leg=NUMBER and condition=NAME.
  *
  * The client functions block, and work in any thread. @path is cmirrord's socket. They return 0, or
- * with @err an error of ctl_client_call(), -ENOENT (no table of the log is loaded), -EOPNOTSUPP
- * (log format 1), -EINVAL (no such leg) or -ESHUTDOWN (the node has fenced itself).
+ * with @err an error of ctl_client_call(), -ENOENT (no table of the log is loaded),
+ * -EINVAL (no such leg) or -ESHUTDOWN (the node has fenced itself).
  */
 #ifndef CM_DAEMON_LEGS_CTL_H
 #define CM_DAEMON_LEGS_CTL_H
@@ -37,7 +37,7 @@
 /* ---- legs_keys.c ---- */
 
 struct legs_report {
-	/* set.count is 0 with log format 1. refusal_text is not used: see pin_reason. */
+	/* refusal_text is not used: see pin_reason. */
 	struct cml_legs_status status;
 	/* Why the pin was refused, or what it waits for. */
 	char pin_reason[200];
@@ -61,23 +61,8 @@ int legs_placement_parse(const struct ctl_req *req, struct legs_placement *place
 struct leg_domains legs_placement_map(const struct legs_placement *placement,
 				      const struct leg_set *set);
 
-/*
- * What `preflight` has found, whichever format was requested; these lines also follow an error. To
- * request format 2, pass gen=2 and leg_args= with the text of kabi_legs_print().
- */
-struct log_survey {
-	uint32_t format;	/* of a running or unclean log; 0 = it is clean or new */
-	bool is_running;	/* on some node */
-	bool has_record;	/* some copy has a leg record */
-	bool is_degraded;	/* in the newest record, some leg has failed or is rebuilding */
-	uint32_t unreadable;	/* the legs whose log copy could not be read */
-};
-
-void log_survey_put(struct ctl_conn *conn, const struct log_survey *survey);
-
 /* ---- legs_client.c ---- */
 
-/* Succeeds for log format 1 too. */
 int legs_ctl_status(const char *path, const char *uuid, struct legs_report *report,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
 
@@ -133,7 +118,7 @@ struct legs_cursor {
 typedef void legs_changed_fn(void *ctx, const char *uuid, const struct legs_report *report);
 
 /*
- * Waits until a format 2 log changes its leg states, is_committed, needs_table, is_cut_off, pin,
+ * Waits until a log changes its leg states, is_committed, needs_table, is_cut_off, pin,
  * to_compare, marks_ask or write_errors.
  * Calls @changed for each log that has changed since @cursor, and advances @cursor.
  * With a new cursor or a restarted cmirrord, that is every log. Returns 0 on a timeout too.

@@ -24,7 +24,6 @@ struct field {
 #define LIST(key, first, max)		FIELD(struct legs_report, key, first, LEGS_MAX, max, NULL)
 #define WORD(key, member, names) \
 	FIELD(struct legs_report, key, member, 1, CM_ARRAY_COUNT(names) - 1, names)
-#define SURVEY(key, member, max)	FIELD(struct log_survey, key, member, 1, max, NULL)
 
 static const char *const pin_names[] = { "none", "waiting", "ready", "refused" };
 static const char *const refusal_names[] = {
@@ -75,15 +74,6 @@ static const struct field report_fields[] = {
 	NUMBER("layout_write_only", status.layout.write_only, MASK_MAX),
 	WORD("pin", status.pin, pin_names),
 	WORD("pin_refusal", status.refusal, refusal_names),
-	{ .key = NULL },
-};
-
-static const struct field survey_fields[] = {
-	SURVEY("log_format", format, UINT32_MAX),
-	SURVEY("running", is_running, 1),
-	SURVEY("leg_record", has_record, 1),
-	SURVEY("degraded", is_degraded, 1),
-	SURVEY("unreadable", unreadable, MASK_MAX),
 	{ .key = NULL },
 };
 
@@ -198,9 +188,7 @@ static void conditions_put(struct ctl_conn *conn, const struct cml_legs_status *
 
 void legs_report_put(struct ctl_conn *conn, const struct legs_report *report)
 {
-	ctl_put(conn, "log_format", "%d", report->status.set.count ? 2 : 1);
-	if (!report->status.set.count)
-		return;
+	ctl_put(conn, "log_format", "2");
 	conditions_put(conn, &report->status);
 	fields_put(conn, report_fields, report, report->status.set.count);
 	ctl_put(conn, "pin_reason", "%s", report->pin_reason);
@@ -212,11 +200,6 @@ int legs_report_take(struct legs_report *report, const char *key, const char *va
 		return fields_take(report_fields, report, key, value);
 	(void)snprintf(report->pin_reason, sizeof(report->pin_reason), "%s", value);
 	return 1;
-}
-
-void log_survey_put(struct ctl_conn *conn, const struct log_survey *survey)
-{
-	fields_put(conn, survey_fields, survey, 1);
 }
 
 static int arguments_take(const struct field *fields, void *object, const struct ctl_req *req,

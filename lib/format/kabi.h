@@ -136,7 +136,7 @@ struct kabi_dev {
 	uint32_t major, minor;
 };
 
-/* The arguments images=, ids=, logs= and layout=; all zero with log format 1. */
+/* The arguments images=, ids=, logs= and layout=. */
 struct kabi_legs {
 	struct leg_set set;
 	struct kabi_dev log[LEGS_MAX];	/* of the legs in set.logs */

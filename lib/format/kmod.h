@@ -34,14 +34,13 @@ struct kmod_look {
 	uint8_t mode;		/* enum cmirror_mode */
 	uint32_t ask;		/* CMIRROR_ASK_* */
 	uint64_t mark_count;
-	uint32_t frozen_count, copied_count, void_count, failed_count;
+	uint32_t frozen_count, copied_count, void_count;
 	struct kmod_bits frozen[CMIRROR_FREEZES];
 	struct kmod_bits copied[CMIRROR_CLAIMS];
 	uint64_t voids[CMIRROR_LIST_MAX];
-	uint64_t failed[CMIRROR_LIST_MAX];
 	uint64_t flush_id;	/* with CMIRROR_ASK_FLUSHED */
 	int flush_error;
-	uint32_t failed_legs, joined_legs;	/* log format 2 */
+	uint32_t failed_legs, joined_legs;
 	int32_t leg_error[LEGS_MAX];		/* of failed_legs; 0 = unknown */
 	uint64_t tick;
 	bool has_barriers;			/* 0.4.0 has none */
@@ -61,7 +60,6 @@ enum kmod_push_type {
 	KMOD_PUSH_CLAIM,	/* claim_id, lo, hi, bits (of the claim), skipped_legs */
 	KMOD_PUSH_CLAIM_CUT,	/* claim_id, hi */
 	KMOD_PUSH_CLAIM_END,	/* claim_id */
-	KMOD_PUSH_FAILED_DONE,	/* region_nr */
 	KMOD_PUSH_LEGS,		/* legs */
 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * legs.h - the legs of a mirror with log format 2, their states, and the record that stores them.
+ * legs.h - the legs of a mirror, their states, and the record that stores them.
  * doc/internals/degraded.md explains the states; disk-format.md and wire-format.md have the bytes.
  *
  * A mask has bit i for leg i. Data legs come first, in the order of LVM's metadata.
@@ -16,7 +16,7 @@
 #define LEG_IMAGES_MAX		8u
 #define LEGS_MAX		9u	/* room for a log on a disk of its own */
 #define LEG_ID_TEMPORARY	0xffffffffu	/* doc/internals/pvmove.md */
-#define LEG_TABLE_GEN		2u	/* gen= of a table with log format 2 */
+#define LEG_TABLE_GEN		2u	/* gen= of every table */
 #define LEG_RECORD_BYTES	512u	/* one sector, so a power failure does not tear it */
 
 #define for_each_leg(nr, mask) \
@@ -40,7 +40,7 @@ static inline bool legs_are_several(uint32_t mask)
 
 /* The same on all nodes. */
 struct leg_set {
-	uint32_t count;		/* 0 = log format 1 */
+	uint32_t count;
 	uint32_t images;	/* mask of the legs with data */
 	uint32_t logs;		/* mask of the legs with a log copy; 0 = a core log */
 	uint32_t id[LEGS_MAX];	/* not 0, no two equal */

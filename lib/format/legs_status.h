@@ -7,7 +7,7 @@
 #include "lib/format/wire.h"
 
 /*
- * A pin makes this node a member of a format 2 log while no table runs; a table must be loaded.
+ * A pin makes this node a member of a log while no table runs; a table must be loaded.
  * It ends with CMN_EV_UNPIN, a refusal, the start of a table, or the removal of the last one.
  * Pinning again replaces the request and withdraws the layout that was given.
  */
@@ -39,7 +39,7 @@ struct legs_comparison {
 enum cml_pin_state { CML_PIN_NONE, CML_PIN_WAITING, CML_PIN_READY, CML_PIN_REFUSED };
 
 struct cml_legs_status {
-	struct leg_set set;		/* count 0 = log format 1, and nothing else is set */
+	struct leg_set set;
 	struct leg_states states;	/* gen 0 = this node has not joined */
 	bool is_committed;
 	uint32_t waits_for;		/* a node that the commit waits for, or 0 */

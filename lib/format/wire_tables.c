@@ -10,11 +10,6 @@
 
 /* ---- in range? The same for both directions. ---- */
 
-static bool version_ok(uint8_t version)
-{
-	return version >= WIRE_TABLES_VERSION_MIN && version <= WIRE_TABLES_VERSION;
-}
-
 static bool slot_ok(const struct disk_slot *slot)
 {
 	return slot->state == DISK_SLOT_FREE ||
@@ -69,10 +64,9 @@ static bool tables_ok(const struct wire_tables *tables)
 	for (i = 0; i < tables->claim_count; i++)
 		if (!claim_ok(tables, i))
 			return false;
-	if (tables->version >= 3 && !leg_states_ok(&tables->legs, leg_bit(LEGS_MAX) - 1))
+	if (!leg_states_ok(&tables->legs, leg_bit(LEGS_MAX) - 1))
 		return false;
-	return version_ok(tables->version) && !(tables->sb_flags & ~TABLES_FLAGS) &&
-	       has_member(tables, tables->coordinator);
+	return !(tables->sb_flags & ~TABLES_FLAGS) && has_member(tables, tables->coordinator);
 }
 
 /* ---- out ---- */
@@ -100,15 +94,13 @@ static void member_put(const struct wire_member *member, struct buf_wr *wr)
 	wr_u8(wr, member->is_log_failed);
 }
 
-static void claim_put(const struct wire_claim *claim, uint8_t version, struct buf_wr *wr)
+static void claim_put(const struct wire_claim *claim, struct buf_wr *wr)
 {
 	wr_u64(wr, claim->id);
 	wr_u32(wr, claim->nodeid);
 	wr_u64(wr, claim->lo);
 	wr_u64(wr, claim->hi);
 	wr_bytes(wr, claim->out, sizeof(claim->out));
-	if (version < 3)
-		return;
 	wr_u8(wr, claim->is_exclusive);
 	wr_u8(wr, claim->is_spoiled);
 }
@@ -121,7 +113,7 @@ size_t wire_tables_encode(const struct wire_tables *tables, uint8_t *buf)
 	CM_ASSERT(tables->member_count && tables->member_count <= WIRE_NODES_MAX &&
 		  tables->claim_count <= WIRE_CLAIMS_MAX && tables_ok(tables));
 	wr_init(&wr, buf, WIRE_BLOB_MAX);
-	wr_u8(&wr, tables->version);
+	wr_u8(&wr, WIRE_TABLES_VERSION);
 	wr_u64(&wr, tables->oos_gen);
 	wr_u64(&wr, tables->oos_durable);
 	wr_u64(&wr, tables->merge_epoch);
@@ -135,15 +127,13 @@ size_t wire_tables_encode(const struct wire_tables *tables, uint8_t *buf)
 		member_put(&tables->member[i], &wr);
 	wr_u8(&wr, (uint8_t)tables->claim_count);
 	for (i = 0; i < tables->claim_count; i++)
-		claim_put(&tables->claim[i], tables->version, &wr);
+		claim_put(&tables->claim[i], &wr);
 	for (i = 0; i < WIRE_TABLES_SLOTS; i++)
 		wr_u32(&wr, 0);
-	if (tables->version >= 3) {
-		leg_states_put(&tables->legs, &wr);
-		wr_u8(&wr, tables->is_committed);
-		wr_u8(&wr, tables->has_unknown_copies);
-		wr_u8(&wr, tables->are_legs_equal);
-	}
+	leg_states_put(&tables->legs, &wr);
+	wr_u8(&wr, tables->is_committed);
+	wr_u8(&wr, tables->has_unknown_copies);
+	wr_u8(&wr, tables->are_legs_equal);
 	CM_ASSERT(!wr_failed(&wr));
 	return wr_len(&wr);
 }
@@ -173,15 +163,15 @@ static void member_get(struct wire_rd *rd, struct wire_member *member)
 	member->is_log_failed = wire_get_bool(rd);
 }
 
-static void claim_get(struct wire_rd *rd, uint8_t version, struct wire_claim *claim)
+static void claim_get(struct wire_rd *rd, struct wire_claim *claim)
 {
 	claim->id = rd_u64(&rd->rd);
 	claim->nodeid = rd_u32(&rd->rd);
 	claim->lo = rd_u64(&rd->rd);
 	claim->hi = rd_u64(&rd->rd);
 	rd_bytes(&rd->rd, claim->out, sizeof(claim->out));
-	claim->is_exclusive = version >= 3 && wire_get_bool(rd);
-	claim->is_spoiled = version >= 3 && wire_get_bool(rd);
+	claim->is_exclusive = wire_get_bool(rd);
+	claim->is_spoiled = wire_get_bool(rd);
 }
 
 static void head_get(struct wire_rd *rd, struct wire_tables *tables)
@@ -206,8 +196,7 @@ int wire_tables_decode(const uint8_t *buf, size_t len_bytes, struct wire_tables 
 	rd_init(&rd.rd, buf, len_bytes);
 	if (!len_bytes)
 		return CM_E_WIRE_SHORT;
-	tables->version = rd_u8(&rd.rd);
-	if (!version_ok(tables->version))
+	if (rd_u8(&rd.rd) != WIRE_TABLES_VERSION)
 		return CM_E_WIRE_VERSION;
 	head_get(&rd, tables);
 	tables->member_count = rd_u8(&rd.rd);
@@ -219,16 +208,14 @@ int wire_tables_decode(const uint8_t *buf, size_t len_bytes, struct wire_tables 
 	if (tables->claim_count > WIRE_CLAIMS_MAX)
 		return CM_E_WIRE_FIELD;
 	for (i = 0; i < tables->claim_count; i++)
-		claim_get(&rd, tables->version, &tables->claim[i]);
+		claim_get(&rd, &tables->claim[i]);
 	for (i = 0; i < WIRE_TABLES_SLOTS; i++)
 		if (rd_u32(&rd.rd))
 			return CM_E_WIRE_FIELD;
-	memset(&tables->legs, 0, sizeof(tables->legs));
-	if (tables->version >= 3)
-		leg_states_get(&rd.rd, &tables->legs);
-	tables->is_committed = tables->version >= 3 && wire_get_bool(&rd);
-	tables->has_unknown_copies = tables->version >= 3 && wire_get_bool(&rd);
-	tables->are_legs_equal = tables->version >= 3 && wire_get_bool(&rd);
+	leg_states_get(&rd.rd, &tables->legs);
+	tables->is_committed = wire_get_bool(&rd);
+	tables->has_unknown_copies = wire_get_bool(&rd);
+	tables->are_legs_equal = wire_get_bool(&rd);
 	if (rd_failed(&rd.rd))
 		return CM_E_WIRE_SHORT;
 	if (rd_left(&rd.rd))

@@ -9,7 +9,7 @@
  *	u8 count of members, then each member as struct wire_member
  *	u8 count of claims, then each claim as struct wire_claim
  *	for each slot   u32 0
- *	in version 3   the leg states, bool is_committed, has_unknown_copies, are_legs_equal
+ *	the leg states, bool is_committed, has_unknown_copies, are_legs_equal
  *
  * doc/internals/wire-format.md has the offsets; test/abi/golden/wire/tables_v3.hex is an example.
  *
@@ -21,7 +21,6 @@
 #include "lib/format/legs.h"
 #include "lib/format/wire.h"
 
-#define WIRE_TABLES_VERSION_MIN	2u	/* of a log without leg states */
 #define WIRE_TABLES_VERSION	3u
 #define WIRE_TABLES_SLOTS	DISK_SLOTS_MAX
 #define WIRE_CLAIMS_MAX		(2u * WIRE_NODES_MAX)
@@ -44,11 +43,10 @@ struct wire_claim {
 	uint32_t nodeid;		/* whose; not 0 */
 	uint64_t lo, hi;		/* regions lo <= r < hi, at most WIRE_CLAIM_REGIONS_MAX */
 	uint8_t out[WIRE_CLAIM_BYTES];	/* bit i: region lo + i has left the claim */
-	bool is_exclusive, is_spoiled;	/* in version 3, else false */
+	bool is_exclusive, is_spoiled;
 };
 
 struct wire_tables {
-	uint8_t version;		/* 2, or 3 with leg states */
 	uint64_t oos_gen, oos_durable, merge_epoch, epoch;
 	uint32_t sb_flags;		/* DISK_SB_F_* */
 	uint32_t coordinator;		/* a member */
@@ -57,8 +55,6 @@ struct wire_tables {
 	struct wire_member member[WIRE_NODES_MAX];
 	uint32_t claim_count;		/* 0..WIRE_CLAIMS_MAX */
 	struct wire_claim claim[WIRE_CLAIMS_MAX];
-	/* Core logs: who has all marks of the dead node of a slot; 0 = nobody */
-	/* Zero before version 3. */
 	struct leg_states legs;
 	bool is_committed, has_unknown_copies, are_legs_equal;
 };

@@ -521,9 +521,6 @@ static int look_note(const struct nlmsghdr *nlh, void *ctx)
 	look->flush_error = (int)u32_of(&attrs, CMIRROR_A_ERROR);
 	look->void_count = bytes_of(attrs.at[CMIRROR_A_VOIDS], look->voids, sizeof(look->voids)) /
 			   (uint32_t)sizeof(look->voids[0]);
-	look->failed_count = bytes_of(attrs.at[CMIRROR_A_FAILED], look->failed,
-				      sizeof(look->failed)) /
-			     (uint32_t)sizeof(look->failed[0]);
 	(void)bytes_of(attrs.at[CMIRROR_A_STATS], &look->stats, sizeof(look->stats));
 	(void)mnl_attr_parse(nlh, sizeof(struct genlmsghdr), look_attr, look);
 	return look->luid ? 0 : -EBADMSG;
@@ -717,14 +714,6 @@ int kmc_flush(struct kmc *kmc, uint64_t luid, uint64_t flush_id)
 	return inst_end(kmc, nlh);
 }
 
-int kmc_failed_done(struct kmc *kmc, uint64_t luid, uint64_t region)
-{
-	struct nlmsghdr *nlh = inst_begin(kmc, CMIRROR_CMD_FAILED_DONE, luid);
-
-	mnl_attr_put_u64(nlh, CMIRROR_A_REGION, region);
-	return inst_end(kmc, nlh);
-}
-
 static int legs_send(struct kmc *kmc, uint64_t luid, const struct kmod_legs *legs)
 {
 	struct nlmsghdr *nlh = inst_begin(kmc, CMIRROR_CMD_LEGS, luid);
@@ -764,8 +753,6 @@ static int push_send(struct kmc *kmc, const struct kmod_push *push)
 		return kmc_claim_cut(kmc, push->luid, push->claim_id, push->hi);
 	case KMOD_PUSH_CLAIM_END:
 		return kmc_claim_end(kmc, push->luid, push->claim_id);
-	case KMOD_PUSH_FAILED_DONE:
-		return kmc_failed_done(kmc, push->luid, push->region_nr);
 	case KMOD_PUSH_LEGS:
 		return legs_send(kmc, push->luid, &push->legs);
 	}

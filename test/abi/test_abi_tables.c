@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The tables that a joiner gets, in each version, against images written by hand; every truncation
+ * The tables that a joiner gets, against an image written by hand; every truncation
  * and every wrong byte of them. As with messages there is no checksum: what is accepted must encode
  * to the same bytes.
  */
@@ -22,12 +22,9 @@ static struct wire_tables got;	/* large */
 
 #define MEMBER_BYTES 38u
 
-static const char *const files[] = { [2] = "wire/tables_v2.hex", [3] = "wire/tables_v3.hex" };
-
-static void sample(struct wire_tables *tables, uint8_t version)
+static void sample(struct wire_tables *tables)
 {
 	memset(tables, 0, sizeof(*tables));
-	tables->version = version;
 	tables->oos_gen = 0x4142434445464748u;
 	tables->oos_durable = 0x5152535455565758u;
 	tables->merge_epoch = 0x6162636465666768u;
@@ -68,11 +65,11 @@ static bool encodes_to(const struct wire_tables *tables, const struct golden *im
 	return golden_out_ok(out, WIRE_BLOB_MAX) && is_same;
 }
 
-static void test_image(const struct golden *image, uint8_t version)
+static void test_image(const struct golden *image)
 {
 	static struct wire_tables tables;
 
-	sample(&tables, version);
+	sample(&tables);
 	OK(encodes_to(&tables, image), "encode");
 	if (!IS_INT(wire_tables_decode(image->bytes, image->len_bytes, &got), 0, "decode"))
 		abort();
@@ -132,13 +129,13 @@ static void is_refused(struct golden *image, size_t off, uint8_t byte, int want,
 	image->bytes[off] = was;
 }
 
-static void test_fields(struct golden *image, uint8_t version)
+static void test_fields(struct golden *image)
 {
 	uint8_t *member = image->bytes + COUNT_OFF + 1;
 	uint32_t claims_off = COUNT_OFF + 1 + 2 * MEMBER_BYTES; /* of their count */
 	uint8_t other[4];
 
-	is_refused(image, 0, 1, CM_E_WIRE_VERSION, "version 1");
+	is_refused(image, 0, 2, CM_E_WIRE_VERSION, "a version without leg states");
 	is_refused(image, 0, WIRE_TABLES_VERSION + 1, CM_E_WIRE_VERSION, "a later version");
 	is_refused(image, 33, 4, CM_E_WIRE_FIELD, "an unknown flag");
 	is_refused(image, 37, 0, CM_E_WIRE_FIELD, "a coordinator that is no member");
@@ -152,24 +149,19 @@ static void test_fields(struct golden *image, uint8_t version)
 	is_refused(image, claims_off + 1 + 12 + 2, 0x50, CM_E_WIRE_FIELD, "a claim too long");
 	memcpy(other, member + MEMBER_BYTES, sizeof(other));
 	memcpy(member + MEMBER_BYTES, member, sizeof(other));
-	is_refused(image, 0, version, CM_E_WIRE_FIELD, "a member twice");
+	is_refused(image, 0, WIRE_TABLES_VERSION, CM_E_WIRE_FIELD, "a member twice");
 	memcpy(member + MEMBER_BYTES, other, sizeof(other));
 	IS_INT(wire_tables_decode(image->bytes, image->len_bytes, &got), 0, "all as it was");
 }
 
 int main(void)
 {
-	struct golden image;
-	uint8_t version;
+	struct golden image = golden_read("wire/tables_v3.hex");
 
-	for (version = WIRE_TABLES_VERSION_MIN; version <= WIRE_TABLES_VERSION; version++) {
-		printf("# version %u\n", version);
-		image = golden_read(files[version]);
-		test_image(&image, version);
-		test_lengths(&image);
-		test_wrong_bytes(&image);
-		test_fields(&image, version);
-		golden_free(&image);
-	}
+	test_image(&image);
+	test_lengths(&image);
+	test_wrong_bytes(&image);
+	test_fields(&image);
+	golden_free(&image);
 	return tap_done();
 }

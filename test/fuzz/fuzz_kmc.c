@@ -22,7 +22,7 @@ static void instance_look(void *ctx, const struct kmc_instance *inst)
 static void look_check(const struct kmod_look *look)
 {
 	CM_ASSERT(look->frozen_count <= CMIRROR_FREEZES && look->copied_count <= CMIRROR_CLAIMS);
-	CM_ASSERT(look->void_count <= CMIRROR_LIST_MAX && look->failed_count <= CMIRROR_LIST_MAX);
+	CM_ASSERT(look->void_count <= CMIRROR_LIST_MAX);
 	for (uint32_t i = 0; i < look->frozen_count; i++)
 		CM_ASSERT(look->frozen[i].bytes <= KMOD_CLAIM_BYTES);
 	for (uint32_t i = 0; i < look->copied_count; i++)

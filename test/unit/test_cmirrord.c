@@ -270,7 +270,7 @@ static void test_dmtab_layouts(void)
 		char line[128], got[80] = "refused";
 
 		snprintf(line, sizeof(line), "userspace 3 u ids=a,b,c %s", cases[i].table);
-		if (!dmtab_parse(line, &tab) && tab.has_leg_states) {
+		if (!dmtab_parse(line, &tab)) {
 			dmtab_legs_renumber(&tab);
 			snprintf(got, sizeof(got), "%s,%s,%s", tab.leg[0], tab.leg[1], tab.leg[2]);
 		}
