@@ -6,11 +6,13 @@
  */
 #include "test/unit/cmlvm_fakes.h"
 
+#include <errno.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "lib/daemon/ctl.h"
+#include "lib/daemon/legs_ctl.h"
 #include "test/lib/tap.h"
 #include "tools/cmlvm/cli/cmlvm_option_rules.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
@@ -95,6 +97,16 @@ int ctl_client_call_by(const char *path, const char *request, uint64_t end_ms, c
 {
 	(void)end_ms;
 	return ctl_client_call(path, request, 0, line, ctx, err);
+}
+
+int legs_ctl_status(const char *path, const char *uuid, struct legs_report *report,
+		    struct cm_errmsg *err)
+{
+	(void)path;
+	(void)uuid;
+	(void)report;
+	(void)err;
+	return -ENOENT;
 }
 
 enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv)
