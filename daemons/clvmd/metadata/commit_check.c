@@ -69,6 +69,26 @@ int commit_check_try(const char *vg, const struct vgtext_pvs *pvs, unsigned int 
 	return r;
 }
 
+int commit_check_newest(const char *vg, const char *text, struct cm_errmsg *err)
+{
+	struct metadata_view view = { .pv_count = 0 };
+	struct vgtext_pvs *pvs = NULL;
+	uint64_t highest_seqno = 0;
+	int r;
+
+	if (!vg_lockspace_instance(vg))
+		return 0;
+	r = vgtext_pvs_from_text(text, vg, &pvs, err) ?: metadata_view_open(&view, vg, pvs, err) ?:
+	    verdict(&view, COMMIT_ANY_NODE | COMMIT_HERE, &highest_seqno, err);
+	if (!r && highest_seqno && highest_seqno > view.newest->seqno) {
+		cm_err_set(err, "a missing PV of %s has newer metadata", vg);
+		r = -ESTALE;
+	}
+	metadata_view_close(&view);
+	vgtext_pvs_free(pvs);
+	return r;
+}
+
 /* For --devices: the present PVs, except those with another text than @only, which may be NULL. */
 static int devices_list(const struct metadata_view *view, const struct metadata_copy *only,
 			char list[PVLIST_BYTES], struct cm_errmsg *err)

@@ -20,6 +20,9 @@ void commit_check_end(struct metadata_view *view);
 int commit_check_try(const char *vg, const struct vgtext_pvs *pvs, unsigned int flags,
 		     struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Under the VG lock. Fails unless @text, as LVM lists it here, outranks that of any missing PV. */
+int commit_check_newest(const char *vg, const char *text, struct cm_errmsg *err) CM_MUST_CHECK;
+
 /* Under the VG lock: commits @chosen until it is the newest copy, then writes it to all PVs. */
 int commit_check_supersede(struct metadata_view *view, const struct metadata_copy *chosen,
 			   uint64_t seqno, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -37,6 +37,12 @@ static bool lacks_pv(const struct vgtext_pvs *pvs)
 	return false;
 }
 
+/* Marks that suffice may be older than those on a missing PV. The commit check renumbers them. */
+static bool may_be_outdated(const struct work *w)
+{
+	return w->is_alone && lacks_pv(w->pvs);
+}
+
 /* A LUN that grows again may have zeros in place of its former end. */
 static void losses_read(const struct mir *mir, struct rollback *rollback)
 {
@@ -207,7 +213,7 @@ static int plan_run(struct work *w, bool may_hide, struct stale_plan *plan, stru
 	int r = plan_read(w, may_hide, plan, err);
 	const struct stale_step *step;
 
-	if (!r && has_new_rollback) {
+	if (!r && (has_new_rollback || may_be_outdated(w))) {
 		r = work_vg_check(err);
 		if (!r)
 			r = plan_read(w, may_hide, plan, err);
@@ -249,7 +255,7 @@ static int marks_prepare(struct work *w, struct cm_errmsg *err)
 	int r = plan_read(w, true, &plan, err);
 	bool is_gone = r == -ENOENT;
 
-	if (!r && (plan.first || (has_new_rollback && plan.lock_args)))
+	if (!r && (plan.first || ((has_new_rollback || may_be_outdated(w)) && plan.lock_args)))
 		r = marks_commit(w, &plan, err);
 	if (r && !is_gone)
 		work_say(MARKS_LINE_RETRY "%s", err->text);

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemons/clvmd/metadata/commit_check.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/metadata_read.h"
@@ -27,7 +28,7 @@ static bool asks(const struct job_run *run, const struct model_lv *lv)
 }
 
 /* NULL with @err. */
-static struct dm_config_tree *marks_read(const char *vg, const char *lock_args,
+static struct dm_config_tree *marks_read(const char *vg, const char *lock_args, bool is_for_drop,
 					 struct cm_errmsg *err)
 {
 	int fd = -1, r = *lock_args ? lvmlockd_vg_hold(vg, lock_args, LVMLOCKD_SH, LOCK_WAIT_S, &fd,
@@ -36,6 +37,8 @@ static struct dm_config_tree *marks_read(const char *vg, const char *lock_args,
 
 	if (!r && metadata_read(vg, METADATA_CACHE, &text, err))
 		r = vg_devices_scan(vg, &(struct vg_devices){ .options = NULL }, &text, NULL, err);
+	if (!r && is_for_drop)
+		r = commit_check_newest(vg, text, err);
 	if (fd >= 0)
 		lvmlockd_vg_release(vg, lock_args, fd);
 	return r ? NULL : metadata_parse(text);	/* the process ends soon, and frees the text */
@@ -80,7 +83,7 @@ int job_answer(struct job_run *run)
 	}
 	/* An update that fails in a later step may still have written these marks. */
 	result = needs_update ? marks_update_here(run->vg->name, &run->note) : 0;
-	tree = marks_read(run->vg->name, lock_args, &err);
+	tree = marks_read(run->vg->name, lock_args, needs_update, &err);
 	dm_list_iterate_items(lv, &run->model->lvs) {
 		if (!asks(run, lv) || (tree && !answer(lv, tree, &err)))
 			continue;
