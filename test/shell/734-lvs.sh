@@ -176,7 +176,7 @@ on 1 lvm.plain lvchange --monitor n vg/data	# dmeventd would remove the leg befo
 leg=$(part_table data_mimage_1)
 breaks 1 data_mimage_1
 write_on 1
-shows 'leg fails on this node' 1
+shows 'plain LVM, leg fails' 1
 part_is 1 data_mimage_1 "$leg"
 on 1 'lvchange --refresh vg/data && dmsetup remove broken'
 bg_wait dd1
