@@ -529,7 +529,7 @@ static void leave_if_unused(struct cml *log)
 
 void cml_inst_pump(struct cml *log)
 {
-	if (!log->cmn->quorate) /* others may go on */
+	if (log->cfg.is_core && !log->cmn->quorate) /* others may go on, and no header tells */
 		cml_sync_said_over(log);
 	resume_timeouts(log);
 	replays_let_go(log);
