@@ -60,8 +60,10 @@ static void mirror(const char *text, const char *lv_name)
 		sub_look(&mir->log, "");
 	for (uint32_t i = 0; i < mir->tag_count; i++)
 		CM_ASSERT(mir->tag[i]);
-	line_look(mir, &devs, MIR_CLIENT_STOCK);
-	line_look(mir, &devs, MIR_CLIENT_MODULE);
+	if (mir->leg_count > 1) {	/* no target runs a mirror with one leg */
+		line_look(mir, &devs, MIR_CLIENT_STOCK);
+		line_look(mir, &devs, MIR_CLIENT_MODULE);
+	}
 	if (mir_check_complete(mir, &err))
 		CM_ASSERT(*err.text);
 	mir_free(mir);

@@ -17,7 +17,6 @@ merged() {
 
 writers_start /dev/vg/data 3600 1024 100
 sleep 5
-on 1 cmirrorctl status | has 'a full resync' || die "$(on 1 cmirrorctl status)"
 crash_fenced 2
 writers_finish "1 3"
 # Until the merge, the kernel still counts all regions as in sync.

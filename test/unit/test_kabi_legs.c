@@ -23,7 +23,7 @@ int main(void)
 		{ DISK "images=2 ids=a,100000000 logs=-,1:1", "\"ids=" },
 		{ DISK "images=2 ids=1,2,3,4,5,6,7,8,9,a logs=1:1", "\"ids=" },
 		{ DISK "images=2 ids=a,b logs=1:1,1:1", "\"logs=1:1,1:1\"" },
-		{ DISK "images=2 ids=a,b logs=-,-", "\"logs=-,-\"" },
+		{ DISK "images=2 ids=a,b logs=-,-", "the copies of a disk log" },
 		{ DISK "images=2 ids=a,b logs=1:1x", "\"logs=1:1x\"" },
 		{ DISK "images=2 ids=a,b logs=-,-,1:1", "the same legs" },
 		{ DISK "images=2 ids=a,b,c logs=1:1", "the same legs" },
@@ -32,7 +32,7 @@ int main(void)
 		{ DISK LEGS " layout=3,0,1", "\"layout=3,0,1\"" },
 		{ DISK LEGS " layout=7,0,0", "more legs" },
 		{ "4096 clustered-disk 253:0 16 gen=1 " LEGS, "gen=2" },
-		{ "4096 clustered-core 16 gen=2 " LEGS, "disk log" },
+		{ "4096 clustered-core 16 gen=2 " LEGS, "no device for a core log" },
 	};
 	char text[KABI_LEGS_BYTES];
 	struct kabi_ctr ctr, other;
