@@ -240,10 +240,6 @@ struct cmk_log {
 	unsigned long batch_due;	/* jiffies */
 	bool batch_flushing;
 	bool batch_flushed;		/* its marks go at batch_due */
-	u64 flush_id;			/* asked for by the daemon; 0 = none */
-	u64 flushing_id;		/* of these: the running one is for it */
-	u64 flushed_id;			/* told */
-	int flushed_error;
 	struct cmk_legs *legs;		/* between resume and postsuspend */
 	struct delayed_work clerk;
 	struct work_struct write_work;	/* pages that clears have changed */

@@ -111,32 +111,20 @@ static void flush_end(struct cmk_log *log, int error)
 		batch_delay(log);
 	else if (log->batch_flushing)
 		batch_end(log, error);
-	if (!log->flushing_id)
-		return;
-	log->flushed_id = log->flushing_id;
-	log->flushed_error = error;
-	if (log->flush_id == log->flushing_id)
-		log->flush_id = 0;
-	log->flushing_id = 0;
-	cmk_ask(log, CMIRROR_ASK_FLUSHED);
 }
 
-/* One flush serves the daemon and the batch, if both want one. Returns whether one is wanted. */
+/* Returns whether the next batch wants a flush. */
 static bool flush_next(struct cmk_log *log, bool has_legs, int error)
 {
 	bool is_wanted;
 
 	spin_lock_irq(&log->lock);
-	if (log->batch_flushing || log->flushing_id)
-		flush_end(log, error);
+	flush_end(log, error);
 	if (log->batch_flushed && time_after_eq(jiffies, log->batch_due))
 		batch_continue(log);
 	log->batch_flushing = has_legs && batch_begin(log);
-	log->flushing_id = log->flush_id;
 	log->states.flush_gen = log->states.io_gen;
-	if (log->flushing_id && !has_legs)
-		flush_end(log, -ENXIO);
-	is_wanted = log->batch_flushing || log->flushing_id;
+	is_wanted = log->batch_flushing;
 	spin_unlock_irq(&log->lock);
 	return is_wanted;
 }
@@ -204,7 +192,7 @@ static unsigned long next_run(struct cmk_log *log, bool news_again)
 		soonest(&next, when);
 	/* A flush that runs wakes the clerk when it ends; without a log no mark can go. */
 	if (cmk_is_live(log) && log->mark_count && !log->log_failed && !log->batch_flushing &&
-	    !log->flushing_id && !(log->ask & CMIRROR_ASK_TICK_NOW))
+	    !(log->ask & CMIRROR_ASK_TICK_NOW))
 		soonest(&next, log->batch_due);
 	spin_unlock_irq(&log->lock);
 	return next;

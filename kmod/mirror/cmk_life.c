@@ -238,9 +238,6 @@ static void forget(struct cmk_log *log)
 	log->mode = CMIRROR_MODE_NONE;
 	log->has_held = false;
 	log->log_failed = false;
-	log->flush_id = 0;
-	log->flushing_id = 0;
-	log->flushed_id = 0;
 	log->batch_flushing = false;
 	log->batch_flushed = false;
 	log->ask = 0;

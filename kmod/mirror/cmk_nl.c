@@ -51,7 +51,6 @@ static const struct nla_policy policy[CMIRROR_A_MAX + 1] = {
 	[CMIRROR_A_WAIT_MS] = NLA_POLICY_RANGE(NLA_U32, 0, 10000),
 	[CMIRROR_A_PATIENCE_MS] = NLA_POLICY_FULL_RANGE(NLA_U32, &patience_range),
 	[CMIRROR_A_REGION] = { .type = NLA_U64 },
-	[CMIRROR_A_FLUSH] = { .type = NLA_U64 },
 	[CMIRROR_A_WRITTEN] = { .type = NLA_U32 },
 	[CMIRROR_A_CURRENT] = { .type = NLA_U32 },
 	[CMIRROR_A_JOINING] = { .type = NLA_U32 },
@@ -344,18 +343,6 @@ static int do_claim_end(struct genl_info *info, struct cmk_log *log)
 	return r;
 }
 
-static int do_flush(struct genl_info *info, struct cmk_log *log)
-{
-	if (!has(info, CMIRROR_A_FLUSH) || !get_u64(info, CMIRROR_A_FLUSH))
-		return -EINVAL;
-	spin_lock_irq(&log->lock);
-	log->flush_id = get_u64(info, CMIRROR_A_FLUSH);
-	cmk_ask_over(log, CMIRROR_ASK_FLUSHED);
-	cmk_clerk_wake(log);
-	spin_unlock_irq(&log->lock);
-	return 0;
-}
-
 static bool states_are_valid(const struct cmk_log *log, const struct cmk_leg_states *states)
 {
 	return !(states->written & ~(log->data_legs | log->log_legs)) &&
@@ -515,7 +502,6 @@ static cmk_do_fn *const commands[CMIRROR_CMD_MAX + 1] = {
 	[CMIRROR_CMD_CLAIM] = do_claim,
 	[CMIRROR_CMD_CLAIM_CUT] = do_claim_cut,
 	[CMIRROR_CMD_CLAIM_END] = do_claim_end,
-	[CMIRROR_CMD_FLUSH] = do_flush,
 	[CMIRROR_CMD_MARKS_GET] = do_marks_get,
 	[CMIRROR_CMD_LEGS] = do_legs,
 };
@@ -625,7 +611,6 @@ static const struct genl_small_ops ops[] = {
 	CMK_OP(CLAIM),
 	CMK_OP(CLAIM_CUT),
 	CMK_OP(CLAIM_END),
-	CMK_OP(FLUSH),
 	CMK_OP(MARKS_GET),
 	CMK_OP(WATCH),
 	CMK_OP(LEGS),

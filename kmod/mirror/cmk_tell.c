@@ -140,15 +140,6 @@ static int put_voids(struct sk_buff *skb, const struct cmk_log *log)
 	return n ? nla_put(skb, CMIRROR_A_VOIDS, n * sizeof(*list), list) : 0;
 }
 
-static int put_flushed(struct sk_buff *skb, const struct cmk_log *log)
-{
-	if (!(log->ask & CMIRROR_ASK_FLUSHED))
-		return 0;
-	if (nla_put_u64_64bit(skb, CMIRROR_A_FLUSH, log->flushed_id, CMIRROR_A_PAD))
-		return -EMSGSIZE;
-	return nla_put_s32(skb, CMIRROR_A_ERROR, log->flushed_error);
-}
-
 static int put_state(struct sk_buff *skb, struct cmk_log *log)
 {
 	u64 passed = log->ask & CMIRROR_ASK_BARRIER ? log->states.barrier : 0;
@@ -186,8 +177,6 @@ int cmk_tell_all(struct sk_buff *skb, struct cmk_log *log)
 		r = put_claims(skb, log);
 	if (!r)
 		r = put_voids(skb, log);
-	if (!r)
-		r = put_flushed(skb, log);
 	spin_unlock_irq(&log->lock);
 	return r;
 }

@@ -135,8 +135,7 @@ static void join_check(struct cmk_log *log)
 
 static bool has_older_io(struct cmk_log *log, u32 io_gen)
 {
-	if ((log->batch_flushing || log->flushing_id) &&
-	    cmk_gen_before(log->states.flush_gen, io_gen))
+	if (log->batch_flushing && cmk_gen_before(log->states.flush_gen, io_gen))
 		return true;
 	return cmk_has_older_page(log, io_gen) || has_older_data_io(log, io_gen);
 }

@@ -87,8 +87,6 @@
  *	SKIPPED_LEGS (optional): these have the data, and need not be written.
  * @CMIRROR_CMD_CLAIM_CUT: LUID, CLAIM, HI: hand out no region at or above HI (LO or less: none).
  * @CMIRROR_CMD_CLAIM_END: LUID, CLAIM: forget it. -EBUSY while a region of it is being copied.
- * @CMIRROR_CMD_FLUSH: LUID, FLUSH: flush every leg; ends in ASK_FLUSHED. ERROR -ENXIO: the table
- *	was suspended meanwhile, nothing is known.
  * @CMIRROR_CMD_MARKS_GET: LUID, FIRST, COUNT: BITS of the used marks: those of MARKS, and those
  *	under which a write has started. A stopped instance leaves these to the daemon.
  * @CMIRROR_CMD_WATCH: FD, a Unix socket of the caller that becomes readable when the cluster's
@@ -101,14 +99,15 @@
  *	Writes, flushes and slot pages go to the WRITTEN legs, and count only once they have reached
  *	every leg that is still WRITTEN. Reads go to CURRENT legs; the lowest is the source.
  *	An error puts a leg into FAILED_LEGS (ASK_LEGS), until it leaves WRITTEN or is in RETRY.
- *	LEG_ERRORS has its negative errno, or 0 if that is unknown. Older modules leave it out.
+ *	LEG_ERRORS has its negative errno, or 0 if that is unknown.
  *	No used mark is cleared while KEEP_MARKS is 1 or there are FAILED_LEGS.
- *	TICK is optional; a module whose GET has none rejects it. GET's TICK is 1 after a resume,
- *	and grows after writes, and after the flush for a batch of clears. While it is above the
- *	highest TICK given here, no used mark is cleared. ASK_TICK comes only around such a batch,
- *	or when it is over CMIRROR_TICK_BATCHES above. Without TICK, clears do not wait.
- *	BARRIER is optional in the same way. GET's BARRIER is 0, and repeats this one (ASK_BARRIER)
- *	once all writes, flushes and copies from before it have ended, or there are FAILED_LEGS.
+ *	TICK is optional. GET's TICK is 1 after a resume, and grows after writes, and after the
+ *	flush for a batch of clears. While it is above the highest TICK given here, no used mark is
+ *	cleared. ASK_TICK comes only around such a batch, or when it is over CMIRROR_TICK_BATCHES
+ *	above. Without TICK, clears do not wait.
+ *	BARRIER is optional; a module whose GET has none rejects it. GET's BARRIER is 0, and repeats
+ *	this one (ASK_BARRIER) once all writes, flushes and copies from before it have ended, or
+ *	there are FAILED_LEGS.
  *	A JOINING leg is in JOINED_LEGS (one NEWS) once all I/O from before it was JOINING has
  *	ended, and every slot page has been written to it.
  *	A copy is never held, because other nodes wait for it. This node's claims are cut when a leg
@@ -133,9 +132,7 @@ enum cmirror_cmd {
 	CMIRROR_CMD_CLAIM,
 	CMIRROR_CMD_CLAIM_CUT,
 	CMIRROR_CMD_CLAIM_END,
-	CMIRROR_CMD_FLUSH,
-	CMIRROR_CMD_FAILED_DONE,	/* retired: -EOPNOTSUPP */
-	CMIRROR_CMD_MARKS_GET,
+	CMIRROR_CMD_MARKS_GET = 18,	/* 16 and 17 are retired */
 	CMIRROR_CMD_WATCH,
 	CMIRROR_CMD_LEGS,
 	__CMIRROR_CMD_END
@@ -176,7 +173,7 @@ enum cmirror_attr {
 	CMIRROR_A_WAIT_MS,	/* u32: 0..10000 */
 	CMIRROR_A_PATIENCE_MS,	/* u32: 0..60000 */
 	CMIRROR_A_REGION,	/* u64 */
-	CMIRROR_A_FLUSH,	/* u64: number of a flush, not 0 */
+	CMIRROR_A_FLUSH,	/* retired */
 	CMIRROR_A_FROZEN,	/* nested, several: CLAIM, BITS (i: LO + i is written) */
 	CMIRROR_A_COPIED,	/* nested, several: CLAIM, IS_DONE, BITS (i: LO + i is copied) */
 	CMIRROR_A_IS_DONE,	/* u8: nothing of the claim is left to copy, or being copied */
@@ -237,8 +234,6 @@ enum cmirror_op {
 #define CMIRROR_ASK_FROZEN	0x020U	/* FROZEN: results; over with THAW */
 #define CMIRROR_ASK_COPIED	0x040U	/* COPIED: a claim is done; over with CLAIM_END */
 #define CMIRROR_ASK_VOID	0x080U	/* VOIDS: writes wait there; over with THAW */
-#define CMIRROR_ASK_FAILED	0x100U	/* retired */
-#define CMIRROR_ASK_FLUSHED	0x200U	/* FLUSH, ERROR: of the last flush */
 #define CMIRROR_ASK_LOG_FAILED	0x400U	/* a slot page could not be written */
 #define CMIRROR_ASK_MEMBERSHIP	0x800U	/* of no instance; over with WATCH */
 #define CMIRROR_ASK_LEGS	0x1000U	/* FAILED_LEGS, JOINED_LEGS; over with LEGS */

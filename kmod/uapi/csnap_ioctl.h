@@ -77,7 +77,7 @@ struct csnap_state {
 	__u64 connections;
 };
 
-/* The flags of CSNAP_IOC_MODE, which older modules lack. Closing the agent clears them. */
+/* The flags of CSNAP_IOC_MODE. Closing the agent clears them. */
 #define CSNAP_MODE_FAIL_FAST	1u	/* the agent's I/O gets EAGAIN from a cut-off mirror */
 #define CSNAP_MODE_STORE_AWAY	2u	/* snapshot reads that need the server fail */
 

@@ -38,8 +38,6 @@ struct kmod_look {
 	struct kmod_bits frozen[CMIRROR_FREEZES];
 	struct kmod_bits copied[CMIRROR_CLAIMS];
 	uint64_t voids[CMIRROR_LIST_MAX];
-	uint64_t flush_id;	/* with CMIRROR_ASK_FLUSHED */
-	int flush_error;
 	uint32_t failed_legs, joined_legs;
 	int32_t leg_error[LEGS_MAX];		/* of failed_legs; 0 = unknown */
 	uint64_t tick;
@@ -49,7 +47,7 @@ struct kmod_look {
 	struct cmirror_stats stats;
 };
 
-/* Commands that the core has for it. The others are answers: START, STOP_DONE, CTR_DONE, FLUSH. */
+/* Commands that the core has for it. The others are answers: START, STOP_DONE, CTR_DONE. */
 enum kmod_push_type {
 	KMOD_PUSH_OOS,		/* op, first, bits, bytes */
 	KMOD_PUSH_MARKS,	/* first, bits, bytes */

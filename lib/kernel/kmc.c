@@ -517,8 +517,6 @@ static int look_note(const struct nlmsghdr *nlh, void *ctx)
 	look->has_barriers = attrs.at[CMIRROR_A_BARRIER];
 	look->barrier = u64_of(&attrs, CMIRROR_A_BARRIER);
 	look->wanted_region = u64_of(&attrs, CMIRROR_A_REGION);
-	look->flush_id = u64_of(&attrs, CMIRROR_A_FLUSH);
-	look->flush_error = (int)u32_of(&attrs, CMIRROR_A_ERROR);
 	look->void_count = bytes_of(attrs.at[CMIRROR_A_VOIDS], look->voids, sizeof(look->voids)) /
 			   (uint32_t)sizeof(look->voids[0]);
 	(void)bytes_of(attrs.at[CMIRROR_A_STATS], &look->stats, sizeof(look->stats));
@@ -704,14 +702,6 @@ int kmc_claim_cut(struct kmc *kmc, uint64_t luid, uint64_t claim_id, uint64_t hi
 int kmc_claim_end(struct kmc *kmc, uint64_t luid, uint64_t claim_id)
 {
 	return inst_end(kmc, claim_begin(kmc, CMIRROR_CMD_CLAIM_END, luid, claim_id));
-}
-
-int kmc_flush(struct kmc *kmc, uint64_t luid, uint64_t flush_id)
-{
-	struct nlmsghdr *nlh = inst_begin(kmc, CMIRROR_CMD_FLUSH, luid);
-
-	mnl_attr_put_u64(nlh, CMIRROR_A_FLUSH, flush_id);
-	return inst_end(kmc, nlh);
 }
 
 static int legs_send(struct kmc *kmc, uint64_t luid, const struct kmod_legs *legs)

@@ -104,6 +104,5 @@ int kmc_claim_cut(struct kmc *kmc, uint64_t luid, uint64_t claim_id, uint64_t hi
 int kmc_claim_end(struct kmc *kmc, uint64_t luid, uint64_t claim_id) CM_MUST_CHECK;
 /* One of the commands below that are in struct kmod_push. */
 int kmc_push(struct kmc *kmc, const struct kmod_push *push) CM_MUST_CHECK;
-int kmc_flush(struct kmc *kmc, uint64_t luid, uint64_t flush_id) CM_MUST_CHECK;
 
 #endif

@@ -79,17 +79,16 @@ static void command_any(struct kt *kt)
 {
 	uint8_t bits[KT_REGIONS / 8];
 
-	switch (rnd(12)) {
+	switch (rnd(11)) {
 	case 0: freeze_any(kt); break;
 	case 1: case 2: thaw_any(kt); break;
 	case 3: claim_any(kt); break;
 	case 4: (void)!kmc_claim_end(kt->kmc, kt->luid, CLAIM + 10 + rnd(2)); break;
-	case 5: (void)!kmc_flush(kt->kmc, kt->luid, 1 + rnd(1000)); break;
-	case 6: region_any(kt, CMIRROR_OP_SET); break;
-	case 7: region_any(kt, CMIRROR_OP_CLEAR); break;
-	case 8: (void)!kmc_mode(kt->kmc, kt->luid, (uint8_t)rnd(3), rnd(2)); break;
-	case 9: (void)!kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true); break;
-	case 10: (void)kt_legs_retry(kt); break;
+	case 5: region_any(kt, CMIRROR_OP_SET); break;
+	case 6: region_any(kt, CMIRROR_OP_CLEAR); break;
+	case 7: (void)!kmc_mode(kt->kmc, kt->luid, (uint8_t)rnd(3), rnd(2)); break;
+	case 8: (void)!kmc_mode(kt->kmc, kt->luid, CMIRROR_MODE_ALL, true); break;
+	case 9: (void)kt_legs_retry(kt); break;
 	default: (void)!kmc_marks_get(kt->kmc, kt->luid, 0, KT_REGIONS, bits); break;
 	}
 }

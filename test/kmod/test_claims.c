@@ -223,15 +223,10 @@ static void found(void *ctx, const struct kmc_instance *inst)
 	   inst->dev, inst->args);
 }
 
-static void test_flush(struct kt *kt)
+static void test_instances(struct kt *kt)
 {
 	uint32_t count = 0;
 
-	kt_asked_reset(kt);
-	IS_INT(kmc_flush(kt->kmc, kt->luid, 99), 0, "flush");
-	OK(kt_pump(kt, CMIRROR_ASK_FLUSHED, kt_limit_ms(5000)), "has ended");
-	IS_U64(kt_look(kt)->flush_id, 99, "that one");
-	IS_INT(kt->look.flush_error, 0, "well");
 	IS_INT(kmc_instances(kt->kmc, found, &count), 0, "instances");
 	IS_U64(count, 1, "one");
 }
@@ -255,7 +250,7 @@ int main(void)
 	test_patience(&kt);
 	test_bad_ranges(&kt);
 	test_daemon_dies(&kt);
-	test_flush(&kt);
+	test_instances(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	IS_INT(kt_uncover(&kt, "LEG1"), 0, "the leg is free");
 	kt_unbind(&kt);

@@ -109,15 +109,14 @@ static void test_hung_flush(struct kt *kt)
 
 	kt_cover_set(kt, "LEG1", KT_SLOW_FLUSHES, 100000);
 	OK(kt_write(kt, 30, 1), "a write");
-	IS_INT(kmc_flush(kt->kmc, kt->luid, 5), 0, "a flush that hangs");
+	kt_cover_await_write(kt, "LEG1");	/* the flush for the clear of its mark */
 	kt_asked_reset(kt);
-	OK(!kt_pump(kt, CMIRROR_ASK_FLUSHED, 1000), "has no result");
+	(void)kt_pump(kt, 0, 1500);
 	IS_INT(kt_disk_mark(30), 1, "no mark goes");
 	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 31, 32, 10000, 60000), 0, "a freeze");
 	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_bound_ms(1000)), "has its result");
 	IS_INT(kt_wait(kt, kt_run(suspend), kt_limit_ms(8000)), 0, "a suspend ends");
-	OK(kt_look(kt)->ask & CMIRROR_ASK_FLUSHED && kt->look.flush_error == -ENXIO,
-	   "the flush counts as failed");
+	IS_U64(kt_look(kt)->failed_legs, 2, "the flush counts as failed");
 	IS_INT(kt_remove(kt), 0, "remove");
 	OK(kt_sh(kt, "rmmod dm-log-cmirror") > 0, "the module stays while the flush hangs");
 	kt_cover_set(kt, "LEG1", KT_GOOD, 0);

@@ -147,8 +147,7 @@ static void attrs_put(struct nlmsghdr *nlh)
 	static uint8_t bits[CMIRROR_BITS_MAX + 64];
 	size_t bytes = (size_t)rand() % 4 ? (size_t)rand() % 33 : (size_t)rand() % sizeof(bits);
 	static const uint16_t u64s[] = { CMIRROR_A_SLOT_SECT, CMIRROR_A_EPOCH,
-		CMIRROR_A_UUID_HASH, CMIRROR_A_FIRST, CMIRROR_A_COUNT, CMIRROR_A_LO, CMIRROR_A_HI,
-		CMIRROR_A_FLUSH };
+		CMIRROR_A_UUID_HASH, CMIRROR_A_FIRST, CMIRROR_A_COUNT, CMIRROR_A_LO, CMIRROR_A_HI };
 	size_t i;
 
 	for (i = 0; i < sizeof(u64s) / sizeof(u64s[0]); i++)

@@ -245,11 +245,6 @@ static void thaw(struct kt *kt)
 		kt_die("thaw", kmc_why(kt->kmc));
 }
 
-static int flush(struct kt *kt)
-{
-	return minus(kmc_flush(kt->kmc, kt->luid, 4711));
-}
-
 static int marks_get(struct kt *kt)
 {
 	uint8_t bits[KT_REGIONS / 8];
@@ -265,7 +260,6 @@ static void test_commands(struct kt *kt)
 	some_refused(kt, "instances", instances, NULL);
 	some_refused(kt, "look", look, NULL);
 	some_refused(kt, "freeze", freeze, thaw);
-	some_refused(kt, "flush", flush, NULL);
 	some_refused(kt, "marks_get", marks_get, NULL);
 	OK(kt_write(kt, 2, 2), "a write");
 	IS_INT(kt_remove(kt), 0, "remove");

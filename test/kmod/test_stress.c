@@ -235,16 +235,6 @@ static void ep_claim(struct kt *kt)
 			OK(false, "region %u is copied", i);
 }
 
-static void ep_flush(struct kt *kt)
-{
-	uint64_t id = ++st.claim_id;
-
-	kt_asked_reset(kt);
-	if (kmc_flush(kt->kmc, kt->luid, id))
-		kt_die("flush", kmc_why(kt->kmc));
-	OK(kt_pump(kt, CMIRROR_ASK_FLUSHED, LONG_MS), "a flush ends");
-}
-
 static void ep_suspend(struct kt *kt)
 {
 	if (below(2))
@@ -290,7 +280,6 @@ static void crowd_ask(struct kt *kt)
 	for (i = 1; i <= luids[0]; i++) {
 		(void)!kmc_look(kt->kmc, luids[i], &look);
 		(void)!kmc_marks_get(kt->kmc, luids[i], 0, KT_REGIONS, bits);
-		(void)!kmc_flush(kt->kmc, luids[i], ++st.claim_id);
 		if (luids[i] == kt->luid)
 			continue;
 		memset(bits, 0, sizeof(bits));
@@ -461,7 +450,6 @@ static const struct {
 	{ "oos", ep_oos, 4 },
 	{ "claim", ep_claim, 4 },
 	{ "mode", ep_mode, 2 },
-	{ "flush", ep_flush, 2 },
 	{ "suspend", ep_suspend, 2 },
 	{ "reload", ep_reload, 2 },
 	{ "never run", ep_never_run, 1 },

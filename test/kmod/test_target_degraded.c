@@ -143,16 +143,6 @@ static int copy(struct kt *kt, uint32_t region)
 	return claim_finish(kt);
 }
 
-static int daemon_flush(struct kt *kt)
-{
-	static uint64_t id;
-
-	if (kmc_flush(kt->kmc, kt->luid, ++id))
-		return 1;
-	kt_asked_reset(kt);
-	return kt_pump(kt, CMIRROR_ASK_FLUSHED, LONG_MS) ? kt_look(kt)->flush_error : 1;
-}
-
 static void test_bad_states(struct kt *kt)
 {
 	static const struct kmod_legs bad[] = {
@@ -280,12 +270,10 @@ static void test_flush_fails(struct kt *kt)
 	kt_cover_set(kt, "LEG0", KT_ERROR_WRITES, 0);
 	pid = kt_fsync_start();
 	OK(reports_failed(kt, A) && kt_wait(kt, pid, SHORT_MS) == -1, "a failed flush waits");
-	IS_INT(daemon_flush(kt), -EIO, "the daemon's flush cannot succeed meanwhile");
 	states_set(kt, a_failed);
-	OK(!kt_wait(kt, pid, LONG_MS) && !daemon_flush(kt), "both succeed without the leg");
+	IS_INT(kt_wait(kt, pid, LONG_MS), 0, "and succeeds without the leg");
+	kt_cover_set(kt, "LEG0", KT_GOOD, 0);
 	states_set(kt, healthy);
-	OK(daemon_flush(kt) == -EIO && reports_failed(kt, A), "the daemon's flush reports a leg");
-	repair(kt, "LEG0");
 }
 
 static void test_discard_fails(struct kt *kt)

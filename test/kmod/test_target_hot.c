@@ -40,8 +40,7 @@ static bool disturb(struct kt *kt, uint64_t id)
 	(void)kt_pump(kt, 0, 100);
 	kt_asked_reset(kt);
 	return !kmc_freeze(kt->kmc, kt->luid, id, lo, lo + AREA_REGIONS, 20, false) &&
-	       kt_pump(kt, CMIRROR_ASK_FROZEN, LONG_MS) && !kmc_thaw(kt->kmc, kt->luid, id, NULL) &&
-	       !kmc_flush(kt->kmc, kt->luid, id) && kt_pump(kt, CMIRROR_ASK_FLUSHED, LONG_MS);
+	       kt_pump(kt, CMIRROR_ASK_FROZEN, LONG_MS) && !kmc_thaw(kt->kmc, kt->luid, id, NULL);
 }
 
 static void round_run(struct kt *kt, uint64_t *writes)
@@ -59,7 +58,7 @@ static void round_run(struct kt *kt, uint64_t *writes)
 	}
 	while (is_ok && kt_now_ms() < end_ms)
 		is_ok = disturb(kt, ++id);
-	OK(is_ok, "freezes and flushes end");
+	OK(is_ok, "freezes end");
 	for (int i = 0; i < WORKERS; i++) {
 		IS_INT(kt_wait(kt, pid[i], LONG_MS), 0, "process %d has no error", i);
 		sum += writes[i];
