@@ -307,7 +307,7 @@ int verb_cluster(const struct call *call, struct cm_errmsg *err)
 	if (r)
 		return r;
 	if (call->as_json)
-		doc_print(view);
+		doc_write(stdout, view);
 	else
 		print_cluster(&call->screen, view, call->shows_all);
 	return EXIT_OK;

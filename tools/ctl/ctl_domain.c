@@ -153,7 +153,10 @@ int verb_domain(const struct call *call, struct cm_errmsg *err)
 		doc_set_text(doc, "vg", call->names[0]);
 		doc_set_text(doc, "preferred", domain_preferred(inventory.vg_tag));
 		doc_set(doc, "domains", domains_list(&inventory));
-		(call->as_json ? doc_print : domains_print)(doc);
+		if (call->as_json)
+			doc_write(stdout, doc);
+		else
+			domains_print(doc);
 		overlaps_warn(doc);
 	}
 	inventory_free(&inventory);

@@ -11,7 +11,7 @@
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/scrub_summary.h"
 #include "lib/report/snapshots.h"
-#include "tools/common/json.h"
+#include "lib/report/overview/doc.h"
 #include "tools/ctl/ctl_cluster.h"
 
 #define each_mirror(mirror, report) \
@@ -57,8 +57,10 @@ static void family(FILE *out, const char *name, const char *type, const char *he
 /* A report has only printable ASCII, which JSON escapes as OpenMetrics does. */
 static void label(FILE *out, char before, const char *key, const char *value)
 {
+	json_auto_t *quoted = doc_unicode(value);
+
 	fprintf(out, "%c%s=", before, key);
-	json_quote(out, value);
+	(void)json_dumpf(quoted, out, JSON_ENCODE_ANY);
 }
 
 /* @key NULL: no second label. */

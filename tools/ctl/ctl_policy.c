@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tools/common/json.h"
+#include "lib/report/overview/doc.h"
 #include "tools/ctl/ctl_command.h"
 
 #define CHOICE_BYTES 48
@@ -19,31 +19,32 @@ static const char *activation_name(struct vg_policy policy)
 
 static void json_print(const char *vg, const struct vg_survey *survey)
 {
-	printf("{\"vg\": ");
-	json_quote(stdout, vg);
-	printf(", \"mirrors\": %u, \"activation\": \"%s\", \"mirror_free_bytes\": %" PRIu64
-	       ", \"violations\": %u, \"domains\": [", survey->policy.mirrors,
-	       activation_name(survey->policy), survey->mirror_free_bytes, survey->violation_count);
+	json_auto_t *json = json_object();
+	json_t *list;
+
+	doc_set_text(json, "vg", vg);
+	doc_set_number(json, "mirrors", survey->policy.mirrors);
+	doc_set_text(json, "activation", activation_name(survey->policy));
+	doc_set_number(json, "mirror_free_bytes", survey->mirror_free_bytes);
+	doc_set_number(json, "violations", survey->violation_count);
+	list = doc_array(json, "domains");
 	for (uint32_t i = 0; i < survey->domain_count; i++) {
 		const struct survey_domain *domain = &survey->domain[i];
+		json_t *item = doc_append(list, json_object());
 
-		printf("%s{\"name\": ", i ? ", " : "");
-		json_quote(stdout, domain->name);
-		printf(", \"free_bytes\": %" PRIu64 ", \"missing\": %s}",
-		       domain->free_extents * survey->extent_bytes,
-		       domain->has_missing_pv ? "true" : "false");
+		doc_set(item, "name", doc_unicode(domain->name));
+		doc_set_number(item, "free_bytes", domain->free_extents * survey->extent_bytes);
+		doc_set(item, "missing", json_boolean(domain->has_missing_pv));
 	}
-	printf("], \"lvs\": [");
-	for (uint32_t i = 0; i < survey->lv_count; i++) {
-		printf("%s{\"name\": ", i ? ", " : "");
-		json_quote(stdout, survey->lv[i].name);
-		printf(", \"state\": \"%s\"}", policy_state_name(survey->lv[i].state));
-	}
-	printf("], \"copy_buffers\": %s, \"fence_after\": %u, \"io_deadline\": %u",
-	       vg_policy_copies_buffers(survey->tag) ? "true" : "false",
-	       survey->policy.fence_after_s, survey->policy.io_deadline_s);
-	printf(", \"snapshot_mirrors\": %s}\n",
-	       vg_policy_snapshot_mirrors(survey->policy) ? "true" : "false");
+	list = doc_array(json, "lvs");
+	for (uint32_t i = 0; i < survey->lv_count; i++)
+		doc_append(list, json_pack("{ss ss}", "name", survey->lv[i].name,
+					   "state", policy_state_name(survey->lv[i].state)));
+	doc_set(json, "copy_buffers", json_boolean(vg_policy_copies_buffers(survey->tag)));
+	doc_set_number(json, "fence_after", survey->policy.fence_after_s);
+	doc_set_number(json, "io_deadline", survey->policy.io_deadline_s);
+	doc_set(json, "snapshot_mirrors", json_boolean(vg_policy_snapshot_mirrors(survey->policy)));
+	doc_write(stdout, json);
 }
 
 static void lvs_print(const struct screen *screen, const char *vg, const struct vg_survey *survey)

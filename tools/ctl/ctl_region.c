@@ -9,7 +9,7 @@
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/o2cb_conf.h"
-#include "tools/common/json.h"
+#include "lib/report/overview/doc.h"
 #include "tools/doctor/doctor_heartbeat.h"
 
 #define CHANGE_TIMEOUT_S	120
@@ -141,51 +141,48 @@ bool print_heartbeat(const struct screen *screen, bool with_gap)
 	return is_shown;
 }
 
-static void json_value(const char *key, char *value)
+static json_t *value_new(const char *key, char *value)
 {
 	if (!strcmp(key, "members") || !strcmp(key, "waiting_for")) {
-		putchar('[');
-		while (value && *value) {
-			json_quote(stdout, strsep(&value, " "));
-			fputs(value ? "," : "", stdout);
-		}
-		putchar(']');
-	} else if (!strncmp(key, "is_", 3) || !strncmp(key, "has_", 4)) {
-		fputs(*value == '1' ? "true" : "false", stdout);
-	} else if (strstr(key, "_ms") || !strcmp(key, "number") || !strcmp(key, "threshold") ||
-		   !strcmp(key, "recoveries") || !strcmp(key, "cluster_regions")) {
-		fputs(value, stdout);
-	} else {
-		json_quote(stdout, value);
+		json_t *names = json_array();
+
+		while (value && *value)
+			doc_append(names, doc_unicode(strsep(&value, " ")));
+		return names;
 	}
+	if (!strncmp(key, "is_", 3) || !strncmp(key, "has_", 4))
+		return json_boolean(*value == '1');
+	if (strstr(key, "_ms") || !strcmp(key, "number") || !strcmp(key, "threshold") ||
+	    !strcmp(key, "recoveries") || !strcmp(key, "cluster_regions"))
+		return json_loads(value, JSON_DECODE_ANY, NULL);
+	return doc_unicode(value);
 }
 
-static void json_members(struct object *object)
+static json_t *object_new(struct object *object)
 {
-	for (size_t i = 0; i < object->count; i++) {
-		printf("%s\"%s\":", i ? "," : "", object->pair[i].key);
-		json_value(object->pair[i].key, object->pair[i].value);
-	}
+	json_t *json = json_object();
+
+	for (size_t i = 0; i < object->count; i++)
+		doc_set(json, object->pair[i].key,
+			value_new(object->pair[i].key, object->pair[i].value));
+	return json;
 }
 
 static void print_reply_json(struct reply *reply)
 {
-	static const char *const kinds[] = { "node", "region", "lockspace" };
+	static const struct {
+		const char *kind, *key;
+	} lists[] = { { "node", "nodes" }, { "region", "regions" }, { "lockspace", "lockspaces" } };
+	json_auto_t *json = object_new(&reply->object[0]);
 
-	putchar('{');
-	json_members(&reply->object[0]);
-	for (size_t k = 0; k < CM_ARRAY_COUNT(kinds); k++) {
-		printf(",\"%ss\":[", kinds[k]);
-		for (size_t i = 0, count = 0; i < reply->count; i++) {
-			if (!object_is(&reply->object[i], kinds[k]))
-				continue;
-			fputs(count++ ? ",{" : "{", stdout);
-			json_members(&reply->object[i]);
-			putchar('}');
-		}
-		putchar(']');
+	for (size_t k = 0; k < CM_ARRAY_COUNT(lists); k++) {
+		json_t *list = doc_set(json, lists[k].key, json_array());
+
+		for (size_t i = 0; i < reply->count; i++)
+			if (object_is(&reply->object[i], lists[k].kind))
+				doc_append(list, object_new(&reply->object[i]));
 	}
-	puts("}");
+	doc_write(stdout, json);
 }
 
 int verb_region_status(const struct call *call, struct cm_errmsg *err)

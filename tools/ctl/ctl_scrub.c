@@ -18,7 +18,7 @@ struct visit {
 	const struct call *call;
 	/* Returns an exit code, or a negative code with @err. */
 	int (*fn)(struct visit *visit, const struct scrub_mirror *mirror, struct cm_errmsg *err);
-	unsigned int shown_count;
+	json_t *mirrors;	/* for --json */
 	int code;
 };
 
@@ -176,25 +176,24 @@ static int show(struct visit *visit, const struct scrub_mirror *mirror, struct c
 	if (r)
 		return r;
 	scrub_summary_get(mirror->name, &summary);
-	if (visit->call->as_json) {
-		fputs(visit->shown_count++ ? ",\n" : "\n", stdout);
-		print_scrub_json(stdout, mirror->name);
-	} else {
+	if (visit->call->as_json)
+		scrub_json_add(visit->mirrors, mirror->name);
+	else
 		printf("%s: %s\n", mirror->name, *summary.text ? summary.text : "never scrubbed");
-	}
 	return visit->call->waits && scrub_has_damage(&summary) ? EXIT_DIFFER : EXIT_OK;
 }
 
 int verb_scrub_status(const struct call *call, struct cm_errmsg *err)
 {
-	struct visit visit = { .call = call, .fn = show };
+	json_auto_t *json = json_object();
+	struct visit visit = { .call = call, .fn = show, .mirrors = doc_array(json, "mirrors") };
 	int r = clvmd_check(call, err);
 
-	if (r || !call->as_json)
-		return r ? r : mirrors_visit(&visit);
-	fputs("{\"mirrors\": [", stdout);
+	if (r)
+		return r;
 	r = mirrors_visit(&visit);
-	puts("]}");
+	if (call->as_json)
+		doc_write(stdout, json);
 	return r;
 }
 

@@ -3,11 +3,12 @@
 #ifndef CM_TOOLS_CTL_SCRUB_H
 #define CM_TOOLS_CTL_SCRUB_H
 
+#include "lib/report/overview/doc.h"
 #include "tools/ctl/ctl.h"
 
 verb_fn verb_scrub_start, verb_scrub_cancel, verb_scrub_status;
 
-/* ctl_json.c: an object with the name VG/LV and its "scrub". */
-void print_scrub_json(FILE *out, const char *name);
+/* ctl_json.c: appends an object with the name VG/LV and its "scrub". */
+void scrub_json_add(json_t *mirrors, const char *name);
 
 #endif

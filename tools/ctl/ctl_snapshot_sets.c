@@ -104,7 +104,10 @@ int verb_snapshot_sets(const struct call *call, struct cm_errmsg *err)
 		return -EBADMSG;
 	doc_set_text(doc, "vg", call->names[0]);
 	doc_set(doc, "sets", sets_list(model));
-	(call->as_json ? doc_print : sets_print)(doc);
+	if (call->as_json)
+		doc_write(stdout, doc);
+	else
+		sets_print(doc);
 	vg_model_free(model);
 	return EXIT_OK;
 }

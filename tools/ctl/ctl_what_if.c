@@ -90,7 +90,7 @@ int verb_what_if(const struct call *call, struct cm_errmsg *err)
 		return -ENOENT;
 	(void)json_array_extend(doc_array(doc, "doubts"), doubts);
 	if (call->as_json)
-		doc_print(doc);
+		doc_write(stdout, doc);
 	else
 		answer_print(call, doc);
 	return is_safe(doc) ? EXIT_OK : EXIT_AT_RISK;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include <string.h>
 
-#include "tools/common/json.h"
+#include "lib/report/overview/doc.h"
 #include "tools/doctor/doctor_judge.h"
 
 #define VERDICT_COLUMNS	9
@@ -110,31 +110,25 @@ void findings_print(const struct screen *screen, const struct findings *findings
 
 /* ---- for programs ---- */
 
-static void member_print(FILE *out, const char *front, const char *key, const char *text)
-{
-	fprintf(out, "%s\"%s\":", front, key);
-	json_quote(out, text);
-}
-
 void findings_print_json(FILE *out, const struct findings *findings)
 {
 	enum verdict worst = findings_worst(findings);
+	json_auto_t *json = json_pack("{si ss s[]}", "format", 1, "verdict",
+				      verdicts[worst == VERDICT_SKIPPED ? VERDICT_OK : worst].word,
+				      "findings");
 
-	member_print(out, "{\"format\":1,", "verdict",
-		     verdicts[worst == VERDICT_SKIPPED ? VERDICT_OK : worst].word);
-	fprintf(out, ",\"findings\":[");
 	for (size_t i = 0; i < findings->count; i++) {
 		const struct finding *f = &findings->at[i];
+		json_t *item = doc_append(doc_get(json, "findings"), json_object());
 
-		member_print(out, i ? ",{" : "{", "check", f->check);
-		member_print(out, ",", "verdict", verdicts[f->verdict].word);
-		member_print(out, ",", "text", f->text);
-		member_print(out, ",", "cure", f->cure);
+		doc_set_text(item, "check", f->check);
+		doc_set_text(item, "verdict", verdicts[f->verdict].word);
+		doc_set(item, "text", doc_unicode(f->text));
+		doc_set(item, "cure", doc_unicode(f->cure));
 		if (*f->kind)
-			member_print(out, ",", "kind", f->kind);
+			doc_set_text(item, "kind", f->kind);
 		if (finding_is_risk(f))
-			member_print(out, ",", "risk", *f->cure ? "open" : "accepted");
-		fputc('}', out);
+			doc_set_text(item, "risk", *f->cure ? "open" : "accepted");
 	}
-	fprintf(out, "]}\n");
+	doc_write(out, json);
 }

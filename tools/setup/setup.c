@@ -225,6 +225,6 @@ bool setup_print_facts(void)
 
 	if (!facts)
 		return finish("setup facts is only for setup itself, which sends it a request\n");
-	doc_print(facts);
+	doc_write(stdout, facts);
 	return true;
 }

@@ -78,6 +78,14 @@ void doc_set_text(json_t *object, const char *key, const char *text)
 	doc_set(object, key, text ? json_string_nocheck(printable) : NULL);
 }
 
+json_t *doc_unicode(const char *text)
+{
+	char printable[TEXT_BYTES];
+
+	report_text(printable, sizeof(printable), text);
+	return json_string(text) ?: json_string_nocheck(printable);
+}
+
 void doc_printf(json_t *object, const char *key, const char *fmt, ...)
 {
 	char text[TEXT_BYTES];
@@ -171,8 +179,8 @@ int doc_save(const json_t *doc, const char *path, enum file_sync sync)
 	return r;
 }
 
-void doc_print(const json_t *doc)
+void doc_write(FILE *out, const json_t *doc)
 {
-	(void)json_dumpf(doc, stdout, DOC_DUMP_FLAGS);
-	(void)putchar('\n');
+	(void)json_dumpf(doc, out, DOC_DUMP_FLAGS);
+	(void)fputc('\n', out);
 }

@@ -38,6 +38,8 @@ bool doc_is(const json_t *object, const char *key, const char *text);
 /* These take over @value and return it. NULL is stored as null. */
 json_t *doc_set(json_t *object, const char *key, json_t *value);
 json_t *doc_append(json_t *array, json_t *value);
+/* A new string. Only if @text is not UTF-8 does it change as below. */
+json_t *doc_unicode(const char *text);
 /* Bytes that are not printable ASCII become '?'. */
 void doc_printf(json_t *object, const char *key, const char *fmt, ...) CM_PRINTF(3, 4);
 void doc_set_text(json_t *object, const char *key, const char *text);	/* or NULL */
@@ -63,7 +65,7 @@ struct doc_list doc_list(const json_t *strings, size_t max);
 /* Replaces @path atomically, and creates its directory. 0 or -EIO. */
 int doc_save(const json_t *doc, const char *path, enum file_sync sync);
 
-/* As one line on standard output. */
-void doc_print(const json_t *doc);
+/* As one line. */
+void doc_write(FILE *out, const json_t *doc);
 
 #endif
