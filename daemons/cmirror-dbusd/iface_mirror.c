@@ -110,7 +110,7 @@ static void get_members(const struct item *item, struct values *values)
 		value_text(values, report_client_word(m->client));
 		value_number(values, m->is_leg_failed);
 		value_number(values, m->is_log_failed);
-		value_number(values, m->costs_full_copy);
+		value_number(values, item->mirror->is_core);	/* it costs a full resync */
 	}
 }
 

@@ -201,8 +201,6 @@ static void show_member(struct host *host, struct ctl_conn *conn, const struct m
 	else
 		put_u64(conn, "slot", member->slot);
 	ctl_put(conn, "client", "%s", client_name(member->client));
-	if (cml_is_core(mlog->cml)) /* when it dies */
-		put_u64(conn, "full_copy", 1);
 }
 
 /* ---- report ---- */

@@ -30,7 +30,7 @@ struct persist_head {
 	uint64_t luid[CML_LUIDS_MAX];	/* 0 = none */
 	uint32_t is_running[CML_LUIDS_MAX];	/* RESUME was answered, POSTSUSPEND was not */
 	uint32_t is_suspended[CML_LUIDS_MAX];	/* POSTSUSPEND was answered, RESUME was not */
-	struct legs_placement placement;	/* zero in the file of an older release */
+	struct legs_placement placement;
 };
 
 struct persist {

@@ -140,7 +140,7 @@ enum cmirror_cmd {
 
 #define CMIRROR_CMD_MAX (__CMIRROR_CMD_END - 1)
 
-enum cmirror_attr {
+enum cmirror_attr {	/* 32 and 37 are retired */
 	CMIRROR_A_UNSPEC,
 	CMIRROR_A_PAD,
 	CMIRROR_A_VERSION_MIN,	/* u16 */
@@ -173,13 +173,11 @@ enum cmirror_attr {
 	CMIRROR_A_WAIT_MS,	/* u32: 0..10000 */
 	CMIRROR_A_PATIENCE_MS,	/* u32: 0..60000 */
 	CMIRROR_A_REGION,	/* u64 */
-	CMIRROR_A_FLUSH,	/* retired */
-	CMIRROR_A_FROZEN,	/* nested, several: CLAIM, BITS (i: LO + i is written) */
+	CMIRROR_A_FROZEN = 33,	/* nested, several: CLAIM, BITS (i: LO + i is written) */
 	CMIRROR_A_COPIED,	/* nested, several: CLAIM, IS_DONE, BITS (i: LO + i is copied) */
 	CMIRROR_A_IS_DONE,	/* u8: nothing of the claim is left to copy, or being copied */
 	CMIRROR_A_VOIDS,	/* binary: u64 each */
-	CMIRROR_A_FAILED,	/* retired */
-	CMIRROR_A_STATS,	/* binary: struct cmirror_stats, maybe longer in later versions */
+	CMIRROR_A_STATS = 38,	/* binary: struct cmirror_stats, maybe longer in later versions */
 	CMIRROR_A_BALANCE,	/* u8 */
 	CMIRROR_A_FD,		/* s32 */
 	CMIRROR_A_WRITTEN,	/* u32: bit i is leg i, as in the next five */

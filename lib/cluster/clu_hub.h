@@ -41,7 +41,6 @@ enum hub_type {
 	HUB_MSG,		/* nodeid = the sender; rest: the message */
 	/* of a test that steers, and the answer: text (test/lib/hub.h) */
 	HUB_COMMAND,
-	HUB_TYPE_MAX = HUB_COMMAND,
 };
 
 enum hub_flag {

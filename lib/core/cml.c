@@ -150,7 +150,6 @@ void cml_reset_shared(struct cml *log)
 	cml_pages_reset(&log->oos_pages);
 	log->oos_ready = false;
 	log->sb_seq = 0;
-	log->sb_state = 0;
 	log->sb_inflight = false; /* one that failed is never done */
 	log->sb_change = log->sb_inflight_change = 0;
 	log->sb_copy_change[0] = log->sb_copy_change[1] = 0;

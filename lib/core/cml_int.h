@@ -243,7 +243,6 @@ struct cml_merge { /* per slot; the coordinator's work, not replicated */
 	uint32_t nodeid;
 	bool is_asked;    /* PROVE_DEAD sent */
 	uint32_t gen; /* of this merge; 0 = none. Page requests of another are ignored */
-	bool by_lock;     /* proof = its node lock, which we hold */
 	uint32_t page_nr; /* next page to read or clear */
 	uint32_t pages_busy;
 	uint64_t sent_seq; /* of the last MERGE */
@@ -434,7 +433,6 @@ struct cml {
 	/* All bits that were set since cml_oos_is_mark() last held lie in [lo, hi). */
 	uint64_t oos_fresh_lo, oos_fresh_hi;
 	uint64_t sb_seq;
-	uint32_t sb_state;
 	bool sb_inflight;
 	/* changes of slots[]: delivered; in the write under way; in each copy on disk */
 	uint64_t sb_change, sb_inflight_change, sb_copy_change[2];
@@ -473,7 +471,6 @@ struct cml {
 	 * member, and nobody has run it since. */
 	bool left_core_oos, left_core_synced;
 	bool join_sent;
-	uint64_t join_view;
 	bool may_have_rival; /* another node may also take itself for the first member */
 	bool stranger_has_state;
 	bool log_failed;
@@ -503,7 +500,6 @@ struct cmn_peer {
 	uint32_t nodeid;
 	uint32_t joins_left;
 	struct wire_hello hello;
-	uint64_t not_returned_since_ms;
 };
 
 /*

@@ -264,7 +264,6 @@ static void join_send(struct cml *log)
 	join->client = cml_client(log);
 	cmn_send(log->cmn, log, &msg);
 	log->join_sent = true;
-	log->join_view = log->cmn->view_nr;
 }
 
 void cml_join_pump(struct cml *log)

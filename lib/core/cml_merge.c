@@ -192,7 +192,7 @@ static void proof_give_back(struct cml *log, struct cml_merge *merge)
 {
 	if (!merge->is_asked)
 		return;
-	merge->is_asked = merge->by_lock = false;
+	merge->is_asked = false;
 	cmn_proof_drop(log->cmn, merge->nodeid);
 }
 
@@ -258,7 +258,6 @@ static void unproven_pump(struct cml *log, uint32_t slot)
 	proof = cmn_proof_ask(log->cmn, entry->nodeid);
 	if (!proof || !proof->is_proven)
 		return;
-	merge->by_lock = true;
 	state_set(log, slot, CML_MERGE_PROVEN);
 	cmn_journal(log->cmn, log, CMN_LG_INFO, "merging the dirty bits of node %u (slot %u)",
 		    entry->nodeid, slot);

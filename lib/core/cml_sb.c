@@ -52,7 +52,6 @@ void cml_sb_write(struct cml *log, struct cml_io *io, uint32_t state)
 	struct disk_sb sb;
 
 	log->sb_seq++;
-	log->sb_state = state;
 	sb_fill(log, &sb, state);
 	disk_sb_encode(&sb, io->page);
 	log->stats.sb_writes++;

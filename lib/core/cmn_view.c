@@ -411,10 +411,8 @@ void cmn_hello_deliver(struct cmn *cmn, const struct wire_msg *msg)
 		stranger(cmn, msg); /* while peer->hello is still that of its former life */
 	peer->hello = msg->u.hello;
 	peer->has_hello = true;
-	if (is_first) {
+	if (is_first)
 		peer->joins_left = speaks(&msg->u.hello) ? msg->u.hello.log_count : 0;
-		peer->not_returned_since_ms = cmn->now_ms;
-	}
 	if (protocol_check(cmn, peer, &err))
 		cmn_journal(cmn, NULL, CMN_LG_ERR, "%s", err.text);
 	cmn_settle_check(cmn);

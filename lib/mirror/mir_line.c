@@ -116,15 +116,6 @@ void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, enum 
 	mir_live_set_layout(live, live->legs.layout);
 }
 
-void mir_line_build(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,
-		    char out[MIR_LINE_BYTES])
-{
-	struct mir_live live;
-
-	mir_live_describe(mir, devs, client, &live);
-	mir_line_print(&live, out);
-}
-
 const char *mir_seg_target(const struct mir_seg *seg)
 {
 	return seg->area_count == 1 ? "linear" : "striped";

@@ -25,24 +25,6 @@ struct mir_devs {		/* where the parts of a mirror are on this node */
 	};
 };
 
-/*
- * Parameters of the mirror's line (what follows "0 LENGTH mirror "):
- *
- *	userspace N UUID integrated_flush clustered-disk MAJ:MIN REGION gen=G legs=HASH
- *		NLEGS MAJ:MIN 0 ... 1 handle_errors
- *
- * or, with MIR_CLIENT_MODULE (kmod/mirror/target_table.c):
- *
- *	cmirror-disk N UUID MAJ:MIN REGION gen=G legs=HASH NLEGS MAJ:MIN 0 ... 1 handle_errors
- *
- * N counts the words from UUID to legs=. With a core log: clustered-core (cmirror-core) REGION, no
- * device, and nosync if @mir->is_synced. Never with a disk log: there that is said once, in the log
- * (hazard L14). G is 2, and the arguments for the leg states follow legs=
- * (doc/internals/degraded.md).
- */
-void mir_line_build(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,
-		    char out[MIR_LINE_BYTES]);
-
 /* Parameters of one segment of a leg or log, linear or striped, for the target named by
  * mir_seg_target().
  * @dev: one per area. Returns 0 or -ENOSPC. */
@@ -94,9 +76,25 @@ static inline struct mir_dev mir_live_log_of(const struct mir_live *live, uint32
 	return (struct mir_dev){ live->legs.log[nr].major, live->legs.log[nr].minor };
 }
 
-/* The two halves of mir_line_build(). */
+/* Describes the table that runs @mir on @devs. */
 void mir_live_describe(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,
 		       struct mir_live *live);
+
+/*
+ * Parameters of the mirror's line (what follows "0 LENGTH mirror "):
+ *
+ *	userspace N UUID integrated_flush clustered-disk MAJ:MIN REGION gen=G legs=HASH
+ *		NLEGS MAJ:MIN 0 ... 1 handle_errors
+ *
+ * or, with MIR_CLIENT_MODULE (kmod/mirror/target_table.c):
+ *
+ *	cmirror-disk N UUID MAJ:MIN REGION gen=G legs=HASH NLEGS MAJ:MIN 0 ... 1 handle_errors
+ *
+ * N counts the words from UUID to legs=. With a core log: clustered-core (cmirror-core) REGION, no
+ * device, and nosync if it is in sync. Never with a disk log: there that is said once, in the log
+ * (hazard L14). G is 2, and the arguments for the leg states follow legs=
+ * (doc/internals/degraded.md).
+ */
 void mir_line_print(const struct mir_live *live, char out[MIR_LINE_BYTES]);
 /* Sets the layout and the entries. All legs in order are stored as no layout. */
 void mir_live_set_layout(struct mir_live *live, struct leg_layout layout);

@@ -109,7 +109,6 @@ struct report_member {
 	enum report_member_state state;
 	enum report_client client;
 	bool is_leg_failed, is_log_failed;
-	bool costs_full_copy;	/* core log: all is copied after its death */
 	uint64_t copied_bytes;	/* brought in sync by it, in the present resync or the last */
 	uint64_t copy_bytes_s;	/* lately */
 };

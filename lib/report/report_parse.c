@@ -191,7 +191,6 @@ static bool member_read(const struct object *object, struct report_mirror *mirro
 	member->client = client_of(object);
 	member->is_leg_failed = is(object, "leg_failed", "1");
 	member->is_log_failed = is(object, "log_failed", "1");
-	member->costs_full_copy = is(object, "full_copy", "1");
 	member->copied_bytes = object_number(object, "copied_bytes");
 	member->copy_bytes_s = object_number(object, "copy_bytes_s");
 	return member->copy_bytes_s <= RATE_MAX;

@@ -4,7 +4,7 @@
 . "$CM_TOP_SRCDIR/test/dbus/lib.sh"
 all_start 's/in_sync_count=3000/in_sync_count=2999/; s/since_s=0/since_s=1000/
 	s/^coordinator=1/&\nclaim=2 1 2999 3000\nwarning=so \xff it is\nwhy=for nothing/
-	/^member=2/a copied_bytes=4096\ncopy_bytes_s=1024\nfull_copy=1'
+	/^member=2/a copied_bytes=4096\ncopy_bytes_s=1024'
 
 legs="$data/Leg $data/Leg/0 $data/Leg/1"
 is 'the tree' "$(as 65534 busctl tree --list $NAME | sed "s|^$top/||" | xargs)" \

@@ -32,7 +32,8 @@ static void line_look(const struct mir *mir, const struct mir_devs *devs, enum m
 	char line[MIR_LINE_BYTES];
 	struct mir_live live;
 
-	mir_line_build(mir, devs, client, line);
+	mir_live_describe(mir, devs, client, &live);
+	mir_line_print(&live, line);
 	CM_ASSERT(!mir_line_parse(line, &live));
 	CM_ASSERT(live.is_ours && live.client == client && live.has_log == mir->has_log);
 	CM_ASSERT(!strcmp(live.log_uuid, mir->log_uuid) && live.leg_count == mir->leg_count);

@@ -17,6 +17,15 @@
 
 #define LEG_ARGS "images=2 ids=010017a4,d39f1a82,fc1beab6 logs=-,-,254:0"
 
+static void line_build(const struct mir *mir, const struct mir_devs *devs, enum mir_client client,
+		       char *line)
+{
+	struct mir_live live;
+
+	mir_live_describe(mir, devs, client, &live);
+	mir_line_print(&live, line);
+}
+
 static void disk_mirror(const char *text)
 {
 	struct mir_devs devs = { .leg = { { 254, 1 }, { 254, 2 } }, .log = { 254, 0 } };
@@ -54,13 +63,13 @@ static void disk_mirror(const char *text)
 	IS_U64(m->leg[0].seg_count, 1, "one segment");
 	IS_U64(m->leg[0].seg[0].area[0].off_sect, 2048, "where the kernel's table had it");
 	IS_STR(m->leg[0].seg[0].area[0].pv_device, "/dev/ubda", "device");
-	mir_line_build(m, &devs, MIR_CLIENT_STOCK, line);
+	line_build(m, &devs, MIR_CLIENT_STOCK, line);
 	(void)snprintf(want, sizeof(want),
 		       "userspace 10 %s integrated_flush clustered-disk 254:0 4096 gen=2 "
 		       "legs=%016llx " LEG_ARGS " 2 254:1 0 254:2 0 1 handle_errors",
 		       m->log.dm_uuid, (unsigned long long)mir_legs_hash(m));
 	IS_STR(line, want, "table line");
-	mir_line_build(m, &devs, MIR_CLIENT_MODULE, line);
+	line_build(m, &devs, MIR_CLIENT_MODULE, line);
 	(void)snprintf(want, sizeof(want),
 		       "cmirror-disk 8 %s 254:0 4096 gen=2 legs=%016llx " LEG_ARGS " 2 254:1 0 "
 		       "254:2 0 1 handle_errors",
@@ -86,20 +95,20 @@ static void core_mirror(const char *text)
 	IS_STR(m->log_uuid, m->dm_uuid, "the log is named by the mirror");
 	IS_U64(m->leg_count, 3, "legs");
 	IS_U64(m->leg[2].seg[0].area[0].off_sect, 10240, "offset on the third");
-	mir_line_build(m, &devs, MIR_CLIENT_STOCK, line);
+	line_build(m, &devs, MIR_CLIENT_STOCK, line);
 	(void)snprintf(want, sizeof(want),
 		       "userspace 9 %s integrated_flush clustered-core 4096 gen=2 "
 		       "legs=%016llx " CORE_ARGS " 3 254:4 0 254:5 0 254:6 0 1 handle_errors",
 		       m->dm_uuid, (unsigned long long)mir_legs_hash(m));
 	IS_STR(line, want, "table line");
-	mir_line_build(m, &devs, MIR_CLIENT_MODULE, line);
+	line_build(m, &devs, MIR_CLIENT_MODULE, line);
 	(void)snprintf(want, sizeof(want),
 		       "cmirror-core 7 %s 4096 gen=2 legs=%016llx " CORE_ARGS
 		       " 3 254:4 0 254:5 0 254:6 0 1 handle_errors",
 		       m->dm_uuid, (unsigned long long)mir_legs_hash(m));
 	IS_STR(line, want, "table line with the module");
 	m->is_synced = true;
-	mir_line_build(m, &devs, MIR_CLIENT_MODULE, line);
+	line_build(m, &devs, MIR_CLIENT_MODULE, line);
 	(void)snprintf(want, sizeof(want), "cmirror-core 8 %s 4096 nosync gen=2 ", m->dm_uuid);
 	OK(!strncmp(line, want, strlen(want)), "one that is in sync says so: %s", line);
 	mir_free(m);

@@ -53,7 +53,7 @@ struct record {
 	char log_uuid[RECORD_LOG_UUID_BYTES];
 	char vg_lock_args[128];	/* "" when the VG has no locks */
 	char lv_lock_args[128];
-	uint64_t extents;	/* extent_map_hash() of what runs here; 0 from an older release */
+	uint64_t extents;	/* extent_map_hash() of what runs here */
 	uint32_t log_count;	/* 0 without a disk log */
 };
 
