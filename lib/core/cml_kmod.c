@@ -72,11 +72,14 @@ static uint8_t mode_now(const struct cml *log)
  */
 static bool may_balance(const struct cml *log)
 {
-	/* dm-mirror then ends its writes with an error, even those that have reached some legs. */
+	/*
+	 * Without a working leg, dm-mirror ends its writes with an error, even those that have
+	 * reached some legs. It is near that once it has given up one leg.
+	 */
 	for (const struct cml_mem *mem = log->mem; mem < log->mem + CMN_NODES_MAX; mem++)
 		if (mem->client != WIRE_CLIENT_KMOD && mem->cut_off_until_ms > log->cmn->now_ms)
 			return false;
-	return cmn_can_serve(log->cmn) && cml_is_whole(log) &&
+	return cmn_can_serve(log->cmn) && cml_is_whole(log) && !cml_any_leg_failed(log) &&
 	       !cml_unproven_count(log) && !log->oos_is_orphan;
 }
 

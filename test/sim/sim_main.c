@@ -565,6 +565,7 @@ static const struct known_seed found_by_first_copy[] = {
 static const struct known_seed found_by_core[] = {
 	{ CLASS_LEGS, SIM_TARGET, 9100068 },	/* old metadata answered for a drop */
 	{ CLASS_RESTART, SIM_TARGET, 9205039 },	/* I3 forgot a VOID with the last daemon */
+	{ CLASS_MIX, SIM_MIXED, 900037 },	/* balanced reads beside a write that had failed */
 };
 
 static const struct known_seed found_by_move[] = {
