@@ -38,7 +38,23 @@ wait_sync vg/data
 gives ab/d lvconvert --mirrorlog disk vg/data /dev/mapper/d
 check_suffix 1 2
 check_stamp kept
-on 2 lvchange -aln vg/data
-on 1 lvm.plain lvremove -y vg/data
+
+plain_remove() {
+	on 2 lvm.plain lvchange -an vg/data
+	on 1 lvm.plain lvremove -y vg/data
+	check_gone vg/data
+}
+echo "== plain LVM removes the active mirror, and a new one gets its name"
+plain_remove
+on 1 lvcreate -y -m1 --mirrorlog disk -l2 -n data vg
+on 1 lvextend -l+1 vg/data
+on 2 lvchange -an vg/data
+check_inactive vg/data "1 2"
+on 2 lvchange -ay vg/data
+echo "== or a linear LV, which becomes a mirror"
+plain_remove
+on 1 lvcreate -y -aey -l2 -n data vg
+on 1 lvconvert -y --type mirror -m1 --mirrorlog disk vg/data
+on 1 lvremove -y vg/data
 check_gone vg/data
 arrays_remove

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "daemons/clvmd/common/lv_device.h"
 #include "daemons/clvmd/loop/host.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
@@ -317,7 +318,9 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 	/* What is active needs no metadata to be taken down, nor a volume group that can still be
 	 * read. */
 	m = !r && ask.verb != CVW_ACTIVATE ? host_mirror_by_name(h, ask.vg, ask.lv) : NULL;
-	if (m)
+	/* If plain LVM has removed it, the name may be that of a new LV. */
+	if (m && !(verb == CVW_CHANGE && m->is_running && !*m->origin &&
+		   lv_device_is_gone(m->dm_uuid)))
 		ask.dm_uuid = m->dm_uuid;
 	if (!r)
 		r = op_start(h, &ask, &err);

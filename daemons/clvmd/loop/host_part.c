@@ -286,6 +286,8 @@ static void on_result(struct part *part, const char *stage, int code, const char
 		child_order(&part->child, "undo");
 		return;
 	}
+	/* The name may belong to a new LV, and the record to one that plain LVM has removed. */
+	h->is_rescan_due |= code == -ESTALE;
 	if (code && !op_is_quiet(h, part->op))
 		lg_warn("%s %s/%s: %s", cvw_verb_name(part->verb), part->vg, part->lv, text);
 	else if (!code)

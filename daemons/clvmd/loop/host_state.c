@@ -54,13 +54,16 @@ struct mirror *host_mirror_find(struct host *h, const char *dm_uuid)
 	return NULL;
 }
 
+/* Plain LVM removes an active LV without a word, so an older entry may have the same name. */
 struct mirror *host_mirror_by_name(struct host *h, const char *vg, const char *lv)
 {
-	for (uint32_t i = 0; i < HOST_MIRRORS_MAX; i++)
-		if (*h->mirror[i].dm_uuid && !strcmp(h->mirror[i].vg, vg) &&
-		    !strcmp(h->mirror[i].lv, lv))
-			return &h->mirror[i];
-	return NULL;
+	struct mirror *newest = NULL;
+
+	for (struct mirror *m = h->mirror; m < h->mirror + HOST_MIRRORS_MAX; m++)
+		if (*m->dm_uuid && !strcmp(m->vg, vg) && !strcmp(m->lv, lv) &&
+		    (!newest || m->since_s > newest->since_s))
+			newest = m;
+	return newest;
 }
 
 struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, const char *dm_uuid)

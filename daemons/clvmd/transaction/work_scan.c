@@ -268,8 +268,7 @@ static void scan_record(void *ctx, const struct record *rec)
 	}
 	if (!work_unlock(rec, false, &err)) {
 		work_forget(rec, rec->phase == RECORD_UNLOCKING && !rec->is_all);
-		if (in_change || has_layer)
-			say_mirror(rec);	/* clvmd takes it for active yet */
+		say_mirror(rec);	/* clvmd takes it for active yet */
 		goto out;
 	}
 	if (rec->phase != RECORD_UNLOCKING)
