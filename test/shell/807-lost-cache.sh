@@ -5,7 +5,7 @@
 # long
 # subjects: arrays
 # rig: pair-arrays --script-time 900
-. "$RIG_SRC/test/shell/lib/arrays.sh"
+. "$RIG_SRC/test/shell/lib/outage.sh"
 
 # The next flush of node 2 waits in dm-delay, and fails when the array gets its usual table back.
 flush_begin() {	# COMMAND...
@@ -33,6 +33,11 @@ leg_has_write() {
 write_is_back() {
 	wait_for 10 "the lost write on the second leg of vg/$1" leg_has_write "$1"
 	wait_sync "vg/$1" 60 2
+}
+# The test of a leg that is still out would get the next case's one error.
+all_are_back() {
+	local lv
+	for lv in late sibling neighbor one_log spanning; do legs_wait 'current current' vg/$lv; done
 }
 # The region stays dirty, so node 1 sends no flush of its own.
 region_is_hot() {
@@ -82,6 +87,7 @@ other_flush() {
 	flush_fails
 	write_is_back "$1"
 	region_cools "$1"
+	all_are_back
 }
 
 echo "== a late error, after a good flush of the writer"
