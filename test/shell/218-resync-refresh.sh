@@ -41,11 +41,18 @@ wait_sync vg/data
 fails planted 1
 on 3 'vgchange --lock-start vg && lvchange -aly vg/data'
 check_active vg/data "1 2 3"
-on 2 lvconvert --mirrorlog core vg/data	# with leg states, the other leg would be the source
+# A new leg is not copied from a first leg that fails.
+on 2 lvconvert --mirrorlog core vg/data
 table=$(part_table data_mimage_0)
 part_is 2 data_mimage_0 "0 $(part_sectors data_mimage_0) error"
-check_refusal 2 'first leg of vg/data fails' lvconvert -m+1 vg/data
+on 2 lvconvert -y -m+1 vg/data
+writers_check 2 /dev/vg/data
 part_is 2 data_mimage_0 "$table"
+wait_sync vg/data
+on 2 lvconvert -y -m1 vg/data
+wait_sync vg/data
+writers_check 3 /dev/vg/data
+check_legs vg/data
 on 2 lvconvert --mirrorlog disk vg/data
 wait_sync vg/data
 # one node has it for itself: nobody else makes its log anew
