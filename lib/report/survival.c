@@ -209,7 +209,7 @@ static const struct {
 	[CAUSE_NO_WITNESS] = { "no-witness",
 			       "a node that is down may know that the remaining leg is stale" },
 	[CAUSE_STALE_LOG] = { "stale-log", "the remaining copy of its log is out of date" },
-	[CAUSE_FIRST_LEG] = { "first-leg", "with a core log, it starts only from its first leg" },
+	[CAUSE_FIRST_LEG] = { "no-leg-states", "with a core log, it starts only from its first leg" },
 	[CAUSE_LOST_SNAPSHOT] = { "lost-snapshot", "a lost snapshot must be removed first" },
 	[CAUSE_CUT_OFF] = { "cut-off", "a node that uses it reaches no current copy" },
 	[CAUSE_QUEUEING] = { "queueing", "multipath or NVMe holds the I/O without a time limit" },
