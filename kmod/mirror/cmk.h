@@ -236,7 +236,7 @@ struct cmk_log {
 	struct cmk_freeze freeze[CMIRROR_FREEZES];
 	struct cmk_assignment assigned[CMK_COPIES_MAX];
 
-	/* lazy clears, flushes */
+	/* lazy clears */
 	unsigned long batch_due;	/* jiffies */
 	bool batch_flushing;
 	bool batch_flushed;		/* its marks go at batch_due */

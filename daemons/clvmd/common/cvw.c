@@ -35,7 +35,7 @@ size_t cvw_encode(const struct cvw_msg *msg, uint8_t *buf)
 
 	wr_init(&wr, buf, CVW_MSG_MAX);
 	wr_u32(&wr, CVW_MAGIC);
-	wr_u8(&wr, has_about && CVW_VERSION < CVW_HELLO_ABOUT ? CVW_HELLO_ABOUT : CVW_VERSION);
+	wr_u8(&wr, has_about ? CVW_HELLO_ABOUT : CVW_VERSION);
 	wr_u8(&wr, msg->type);
 	wr_u16(&wr, 0);
 	wr_u64(&wr, msg->op);

@@ -63,7 +63,6 @@ static void cmirrord_announce(struct observer *observer, const struct cmq_status
 	if (observer->was_cmirrord_up != (status != NULL))
 		work_say(MONITOR_LINE_CMIRRORD " %d", status != NULL);
 	observer->was_cmirrord_up = status != NULL;
-	observer->model->protocol = status ? status->protocol : 0;
 }
 
 static void cmirrord_forget(struct observer *observer)

@@ -76,7 +76,7 @@ static void mirror_judge(const struct record *record, const struct mir *mir,
 		verdict_set(v, "the LV has been made read-only", REVERT);
 }
 
-/* An older release records no extents, and pvchange --uuid changes their hash. */
+/* A record may lack the extents, and pvchange --uuid changes their hash. */
 static uint64_t extents_to_record(const struct record *record, const struct verdict *v)
 {
 	if (v->extents)

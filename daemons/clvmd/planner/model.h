@@ -256,7 +256,6 @@ struct model {
 	/* Observed */
 	bool has_cmirrord, is_quorate, has_stall, has_redundancy_alarm;
 	uint32_t nodeid, rank;		/* rank: the number of lower nodes */
-	uint32_t protocol;		/* of cmirrord; 0 = it does not answer */
 	uint64_t tick_ms;		/* when the maps and the I/O counters were read */
 	uint64_t logs_ms;		/* likewise the logs */
 	uint64_t guards_ms;		/* and the guards */

@@ -3,9 +3,9 @@
  * rules_repair.c - when a lost leg or log is repaired without being asked.
  *
  * While writers wait for a lost part, each refused refresh is evidence of the loss, and the repair
- * is due after repair_delay of such evidence. With leg states nobody waits, so the repair has to be
- * configured. The first job only takes the cluster's lock, and the next one needs newer evidence:
- * a node that gets the lock late then has nothing left to repair.
+ * is due after repair_delay of such evidence. If the mirror continues without the part, the repair
+ * has to be configured. The first job only takes the cluster's lock, and the next one needs newer
+ * evidence: a node that gets the lock late then has nothing left to repair.
  */
 #include <errno.h>
 

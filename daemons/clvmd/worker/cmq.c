@@ -61,8 +61,6 @@ static void node_line(struct cmq_status *s, const char *key, const char *value)
 		(void)snprintf(s->fencing, sizeof(s->fencing), "%.63s", value);
 	else if (!strcmp(key, "client"))
 		s->client = !strcmp(value, "kmod") ? MIR_CLIENT_MODULE : MIR_CLIENT_STOCK;
-	else if (!strcmp(key, "protocol"))
-		s->protocol = (uint32_t)strtoul(value, NULL, 10);
 	else if (!strcmp(key, "members"))
 		s->member_count = list_parse(value, s->member);
 }

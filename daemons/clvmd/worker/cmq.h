@@ -30,7 +30,6 @@ struct cmq_status {
 	uint32_t member_count;		/* nodes with a cmirrord */
 	uint32_t member[CMQ_NODES_MAX];
 	enum mir_client client;		/* that new tables are loaded with */
-	uint32_t protocol;		/* 0 = it does not say */
 	/* of the log asked for */
 	bool has_log;
 	uint64_t region_count, in_sync_count;

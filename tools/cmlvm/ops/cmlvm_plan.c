@@ -271,7 +271,7 @@ static int plan_split(const struct vg_lv *lv, const struct legs *legs, const str
 		       STOCK_FAILED : named_check(lv, legs, plan->leaving_count);
 }
 
-/* Only the first leg can have data that no other has. With leg states, clvmd knows more. */
+/* Only the first leg can have data that no other has. Of an active mirror, clvmd knows more. */
 static int plan_fewer(const struct vg_lv *lv, const struct legs *legs, unsigned int count,
 		      struct plan *plan)
 {
