@@ -34,7 +34,9 @@ writers_start /dev/vg/data 20 2048 100
 disk=$(first_pv 1 vg/data) table=$(part_table data_mimage_0)
 on 2 "cp /etc/lvm/lvm.conf /run; echo 'devices/global_filter = \"r|$disk\$|\"' >> /etc/lvm/lvm.conf"
 part_is 2 data_mimage_0 "0 81920 error"
-journal_says 'is not repaired: .*sees the disk of vg/data_mimage_0'
+# Each node has its turn, and then waits a minute. The path returns in that pause.
+all_have_tried() { [ "$(journals_have 'is not repaired: .*sees the disk of .*_mimage_0')" -ge 3 ]; }
+wait_for 60 "the refusal on each node" all_have_tried
 part_is 2 data_mimage_0 "$table"
 on 2 mv /run/lvm.conf /etc/lvm/lvm.conf
 [ "$(get_lv 1 vg/data stripes)" = 2 ] || die "a leg is gone that only one node had lost"
