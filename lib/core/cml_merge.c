@@ -469,6 +469,13 @@ static void slot_pump(struct cml *log, uint32_t slot)
 		merge_abort(log, slot);
 		return;
 	}
+	/* A coordinator whose daemon is dead keeps the oos lock until its node is fenced. */
+	if (!log->owns_oos) {
+		if (merge->nodeid != log->cmn->cfg.nodeid &&
+		    cml_merge_wait(log, slot) == CML_WAIT_FENCING)
+			late_kill(log, merge);
+		return;
+	}
 	if (merge->state == CML_MERGE_UNPROVEN)
 		unproven_pump(log, slot);
 	if (merge->state == CML_MERGE_PROVEN && log->oos_ready)
@@ -502,7 +509,7 @@ void cml_merge_pump(struct cml *log)
 		return;
 	}
 	/* A takeover may wait for a failed log copy, and the commit of that for the proof. */
-	if (!cmn_can_serve(log->cmn) || !log->owns_oos)
+	if (!cmn_can_serve(log->cmn))
 		return;
 	for (i = 0; i < DISK_SLOTS_MAX; i++)
 		slot_pump(log, i);

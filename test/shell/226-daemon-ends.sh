@@ -33,16 +33,22 @@ on_all 'dd if=/dev/urandom of=/dev/vg/data bs=64k count=16 oflag=direct status=n
 check_active vg/data "1 2 3"
 on 2 'cmirrorctl log' | grep -q 'taking them over' || die "node 2 took nothing over"
 
-# away for too long
-on 3 'kill -KILL $(cat /run/cmirrord.pid)'
-wait_for 60 "fencing of node 3, whose cmirrord does not return" eval '! alive 3'
-on 1 cmirrorctl log | grep -q 'having it fenced' ||
-	on 2 cmirrorctl log | grep -q 'having it fenced' || die "nobody had it fenced"
-wait_sync vg/data 120 1
-start 3
-cluster_up
-vg_up
-on 3 'cmirrorctl status' | grep -q 'No clustered mirror'
+# away for too long: the coordinator keeps its lock until it is fenced
+stays_away() {
+	local other=$(($1 % 3 + 1)) third=$((($1 + 1) % 3 + 1))
+	on "$1" 'kill -KILL $(cat /run/cmirrord.pid)'
+	wait_for 60 "fencing of node $1, whose cmirrord does not return" eval "! alive $1"
+	on_each "$other $third" cmirrorctl log | has 'having it fenced' || die "nobody had it fenced"
+	wait_sync vg/data 120 $other
+	start "$1"
+	cluster_up
+	vg_up
+	on "$1" 'cmirrorctl status' | grep -q 'No clustered mirror'
+}
+wait_for 30 "node 1 as the coordinator" eval '[ "$(get_status 1 coordinator)" = 1 ]'
+stays_away 1
+on 1 lvchange -aly vg/data
+stays_away 3
 
 # corosync dies under an active mirror
 corosync_dead() { # corosync_dead NODE

@@ -292,6 +292,17 @@ static const char no_quorum_for_long[] =
 	"wait 5000\n"
 	"> 1 kill 2\n";
 
+/* The dead daemon's node keeps the oos lock until it is fenced. */
+static const char coordinator_stays_away[] =
+	ACTIVE_2
+	"stop 1\n"
+	"lose 1\n"
+	"view 2 2 ...\n"
+	"flow ...\n"
+	"wait 55000\n"
+	"wait 5000\n"
+	"> 2 kill 1\n";
+
 /* ---- a kernel that waits for work ---- */
 
 /* It is told "none" while a view settles, and would not ask again. */
@@ -319,6 +330,7 @@ int main(void)
 	trace_play("a slot that is being cleared is given to nobody", in_use);
 	trace_play("a core log whose marks nobody keeps: all is out of sync", core);
 	trace_play("who comes back after a time without quorum is not killed", no_quorum_for_long);
+	trace_play("a coordinator whose daemon stays away is killed", coordinator_stays_away);
 	trace_play("who takes over waits for the lock", without_lock);
 	trace_play("who takes over writes nothing before it has read", before_it_has_read);
 	trace_play("a damaged page of out-of-sync bits is all out of sync", oos_damaged);
