@@ -50,6 +50,22 @@ legs_wait 'offline current'
 on 2 cmirrorctl leg online $pv/a
 healed_check
 
+echo "== the legs fail in turn, a node sees only the first failure, and both arrays return"
+load_start
+array_fail b
+legs_wait 'current failed'
+load_stop
+on 1 lvchange -aln vg/data
+array_restore b
+outage_nodes=2 legs_wait 'current current'
+wait_for 60 "clean metadata" metadata_is_clean
+array_fail a
+on 2 dd if=/dev/zero of=/dev/vg/data bs=4k seek=6000 count=1 oflag=direct status=none
+on 2 lvchange -an vg/data
+array_restore a
+on 2 lvchange -asy vg/data
+healed_check
+
 echo "== a power cut without the first leg, and a start with both arrays"
 first_leg_fails
 power_fails a b

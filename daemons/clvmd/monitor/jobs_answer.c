@@ -44,6 +44,22 @@ static struct dm_config_tree *marks_read(const char *vg, const char *lock_args, 
 	return r ? NULL : metadata_parse(text);	/* the process ends soon, and frees the text */
 }
 
+/* A PV that has returned is still flagged as missing, but its metadata was read. */
+static uint32_t legs_unseen(const struct mir *mir)
+{
+	uint32_t unseen = 0;
+
+	for (uint32_t nr = 0; nr < mir->leg_count; nr++) {
+		const struct mir_sub *leg = &mir->leg[nr];
+
+		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
+			for (uint32_t i = 0; i < seg->area_count; i++)
+				if (*seg->area[i].pv_device != '/')
+					unseen |= leg_bit(nr);
+	}
+	return unseen;
+}
+
 static int answer(const struct model_lv *lv, const struct dm_config_tree *tree,
 		  struct cm_errmsg *err)
 {
@@ -61,7 +77,7 @@ static int answer(const struct model_lv *lv, const struct dm_config_tree *tree,
 	cm_err_set(err, "the metadata of %s has other legs than its table", mir->lv_name);
 	r = memcmp(&legs.set, &lv->question.set, sizeof(legs.set)) ? -ESTALE :
 	    legs_ctl_marked(CMIRRORD_SOCKET, lv->dm_uuid, lv->question.ask, marked,
-			    stale_legs_offline(mir), mir_legs_missing(mir, &legs), err);
+			    stale_legs_offline(mir), legs_unseen(mir), err);
 	mir_free(mir);
 	return r == -ENOENT ? 0 : r;	/* the log has gone, and its question with it */
 }
