@@ -161,7 +161,7 @@ static void log_judge(struct merge *merge, const char *name, const json_t *liste
 		text = "cannot be activated until its creation or resync is finished";
 		advice = "if that command was interrupted, run lvchange --resync";
 	} else if (doc_flag(listed, "core_log")) {
-		text = "inactive with a core log, so only its first leg counts as current";
+		text = "inactive with a core log, so only one leg counts as current";
 		advice = "activate it, or give it a log on disk with lvconvert --mirrorlog";
 	} else if (doc_is(log, "fault", "unreadable")) {
 		text = "inactive, with a log that cannot be read";
