@@ -239,6 +239,14 @@ static int layout_restore(struct move_job *job, bool is_live, const struct opts 
 	const struct vg_model *model = metadata_model(lv->vg, opts);
 	int code;
 
+	if (model && model->is_partial && !job->mir->is_plain &&
+	    !mir_sub_is_complete(&job->mir->leg[0])) {
+		(void)fprintf(stderr, "  WARNING: The only copy of %s/%s is on a missing PV. "
+			      "Restore the PV. If it is lost, deactivate the LV on each node, and "
+			      "remove it with vgreduce --removemissing --force %s; see MOVES in "
+			      "cmlvm(8).\n", lv->vg, lv->lv, lv->vg);
+		return STOCK_OK;
+	}
 	if (model && model->is_partial) {
 		(void)fprintf(stderr, "  WARNING: %s/%s remains a mirror with one leg while a PV "
 			      "is missing. Restore the PV or run vgreduce --removemissing %s, then "
