@@ -7,15 +7,15 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 mirror data 48M -R 4k --mirrorlog core
 wait_sync vg/data
-# Only a read: another leg serves, and cmirrord hears of nothing. clvmd has the table loaded anew
-# all the same: dm-mirror would keep away from the first leg, also where the others lack data.
+# Only a read: another leg serves it, and the first one is out until it works again.
 health() { on 2 dmsetup status vg-data | grep -oE ' [ADFRS]{2} '; }
 table=$(part_table data_mimage_0)
 part_is 2 data_mimage_0 "0 $(echo "$table" | awk '{ n += $2 } END { print n }') error"
 on 2 dd if=/dev/vg/data of=/dev/null bs=4k count=1 iflag=direct status=none
-[ "$(health)" = " RA " ] || die "no read has failed: $(on 2 dmsetup status vg-data)"
+wait_for 10 "the failed leg" eval '[ "$(health)" = " DA " ]'
 part_is 2 data_mimage_0 "$table"
-wait_for 40 "a new table" eval '[ "$(health)" = " AA " ]'
+wait_for 40 "its return" eval '[ "$(health)" = " AA " ]'
+wait_sync vg/data
 
 episode part_fails 2 data_mimage_1 3
 episode part_fails "1 2 3" data_mimage_1 3

@@ -61,7 +61,9 @@ agent 1 start partial_activation=true
 only_on 1 "2 3"
 writers_check 1 /dev/vg/data
 agent 1 stop partial_activation=true
-refuses 'core_mimage_1 is missing' 1 start partial_activation=true lvname=core
+agent 1 start partial_activation=true lvname=core
+check_active vg/core 1
+agent 1 stop partial_activation=true lvname=core
 
 on_all vgchange -qq --lock-start vg
 on 1 'lvremove -ff vg && vgreduce --removemissing vg'
