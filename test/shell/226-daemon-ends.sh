@@ -38,7 +38,8 @@ stays_away() {
 	local other=$(($1 % 3 + 1)) third=$((($1 + 1) % 3 + 1))
 	on "$1" 'kill -KILL $(cat /run/cmirrord.pid)'
 	wait_for 60 "fencing of node $1, whose cmirrord does not return" eval "! alive $1"
-	on_each "$other $third" cmirrorctl log | has 'having it fenced' || die "nobody had it fenced"
+	on_each "$other $third" cmirrorctl log | has 'having it fenced' ||
+		die "nobody had it fenced"
 	wait_sync vg/data 120 $other
 	start "$1"
 	cluster_up

@@ -37,7 +37,9 @@ write_is_back() {
 # The test of a leg that is still out would get the next case's one error.
 all_are_back() {
 	local lv
-	for lv in late sibling neighbor one_log spanning; do legs_wait 'current current' vg/$lv; done
+	for lv in late sibling neighbor one_log spanning; do
+		legs_wait 'current current' "vg/$lv"
+	done
 }
 # The region stays dirty, so node 1 sends no flush of its own.
 region_is_hot() {
