@@ -29,6 +29,8 @@ on 1 dd if=/dev/zero of=/dev/mapper/b bs=4k seek=25000 count=1 oflag=direct stat
 on 1 vgcreate -qq --shared vg /dev/mapper/{a,b}
 on 1 lvcreate -y -m1 -L48M -R64k -n data vg /dev/mapper/{a,b}
 wait_sync vg/data
+# An earlier script may have left data where the legs are spoiled below.
+on 1 dd if=/dev/zero of=/dev/vg/data bs=1M seek=40 count=8 oflag=direct status=none
 trim
 syncaction 1 check data '.result == "clean"'
 leg_spoil data_mimage_1 44
