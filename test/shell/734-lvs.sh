@@ -165,10 +165,6 @@ cluster_up
 vg_up
 answers
 
-for state in "${!documented[@]}"; do
-	[ -n "${tried[$state]-}" ] || die "cmirror(7) has a state that was not tried: $state"
-done
-
 # A mirror of stock lvm, with the kernel's own log: its failed leg is not in Health either.
 wait_sync vg/data
 on 1 env CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data
@@ -180,3 +176,7 @@ shows 'plain LVM, leg fails' 1
 part_is 1 data_mimage_1 "$leg"
 on 1 'lvchange --refresh vg/data && dmsetup remove broken'
 bg_wait dd1
+
+for state in "${!documented[@]}"; do
+	[ -n "${tried[$state]-}" ] || die "cmirror(7) has a state that was not tried: $state"
+done
