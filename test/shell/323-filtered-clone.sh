@@ -13,12 +13,13 @@ is_resumed() { on 2 'grep -qx phase=2 /run/cmirror/clvmd/LVM-*' && ! is_suspende
 leg_is() {
 	on 2 "dmsetup load leg --table '0 65536 $1' && dmsetup resume leg"
 }
+leg_is_back() { [ "$(on 2 dmsetup table vg-m_mimage_0)" = "$1" ] && check_synced vg/m 2; }
 parked_count() { grep -c 'stays suspended until' "$RIG_DIR/log/syslog-2" || :; }
 has_decided() { [ "$(parked_count)" -gt "$1" ] || is_resumed; }
 
 # recover SETTING: clvmd finds an interrupted change while only the clone of a leg is readable.
 recover() {
-	local before count
+	local before count table
 	echo "devices { $1 }" | tee "$RIG_DIR/lvmlocal.conf"
 	on 2 cp /host/lvmlocal.conf /etc/lvm/lvmlocal.conf
 	before=$(on 2 dmsetup table vg-m_mimage_0)
@@ -28,9 +29,11 @@ recover() {
 	leg_is error
 	on 2 clvmd
 	wait_for 60 "the recovery" has_decided "$count"
-	[ "$(on 2 dmsetup table vg-m_mimage_0)" = "$before" ] || die "the leg is on the clone"
+	table=$(on 2 dmsetup table vg-m_mimage_0)
+	[[ $table == "$before" || $table == *error* ]] || die "the leg is on the clone: $table"
 	leg_is 'linear /dev/ubdd 4096'
 	wait_for 60 "the resume" is_resumed
+	wait_for 60 "the return of the leg" leg_is_back "$before"
 	check_text 2 new
 }
 
@@ -39,7 +42,7 @@ on_all "dmsetup create leg --uuid mpath-leg --table '0 65536 linear /dev/ubdd 40
 on 1 vgextend vg /dev/mapper/leg
 on 1 lvcreate -y -L 8M -asy -n m vg /dev/mapper/leg
 on 2 lvchange -asy vg/m
-on 1 lvconvert -i1 -m1 --mirrorlog core vg/m	# with leg states, it would resume without the leg
+on 1 lvconvert -i1 -m1 --mirrorlog core vg/m
 on 2 lvm.plain vgimportdevices --devicesfile test.devices vg
 put 1 old
 on 2 "dmsetup create top --table '0 8192 linear /dev/vg/m 8192' &&

@@ -15,16 +15,16 @@ client_of() { [[ ,$RIG_MODULE, =~ ,(all|$1), ]] && echo module || echo stock; }
 member() {
 	local client=unknown costs_resync=false
 	[ "${2-}" = lost ] || client=$(client_of "$1")
-	[ "$log_type,$client" != core,module ] || costs_resync=true
+	[ "$log_type" != core ] || costs_resync=true
 	echo "\($1 n$1 ${2-active} $client ${3-false} ${4-false} $costs_resync\)"
 }
 truth() { if [ "$@" ]; then echo true; else echo false; fi; }
 
 # healthy N: "OBJECT Property=PATTERN" for all that node N shows; what lvm says, where it does.
 healthy() {
-	local n=$1 i lv major minor disks protocol state=current format=2
+	local n=$1 i lv major minor disks protocol format=2
 	if [ $log_type = core ]; then
-		state='' format=0
+		format=0
 		printf 'M %s\n' LogDevice= Log{Disks,Copies}="$(list)"
 	fi
 	protocol=$(get_status "$n" protocol)
@@ -47,7 +47,7 @@ healthy() {
 				"LogCopies=$(list "\(2 $lv $disks current $N 0\)")" ;;
 			*) printf "M/Leg/${lv: -1} %s\n" Mirror=M "Index=${lv: -1}" Health=ok \
 				"Name=$lv" "Major=$major" "Minor=$minor" "Disks=$disks" \
-				"State=$state" "StateSince=$N" {MissedBytes,UnreachableFrom}=0 \
+				State=current "StateSince=$N" {MissedBytes,UnreachableFrom}=0 \
 				NeedsFullCopy=false ;;
 			esac
 		done
