@@ -40,8 +40,9 @@ says apply 'vg/kept waits: leg 1 has failed; restore its PV'
 
 array_restore b
 array_fast c
-says move 'was aborted'	# its destination had failed
-fails bg_wait move > /dev/null
+# Its destination had failed, but may have a full copy again before clvmd aborts the move.
+if bg_wait move > /dev/null; then kept=c; else says move 'was aborted'; kept=b; fi
+on 1 lvs -a -o devices vg/data_mimage_{0,1} | has "$pv/$kept" || die "vg/data is not on $kept"
 bg_wait convert
 bg_wait apply
 for lv in data kept lost; do legs_wait 'current current' vg/$lv; done
