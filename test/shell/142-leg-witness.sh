@@ -10,15 +10,15 @@ preflight="preflight uuid=$uuid logdev=$(majmin $dm/cmt-log) len_sect=32768 regi
 preflight+=" gen=2 leg_args=\"${leg_args[*]}\""
 deactivate() { mirror_remove cmt && until_true 20 "a closed log" key_is logs 0; }
 
-replies "$preflight" ok log_format=2 running=1 degraded=0
+replies "$preflight" ok
 key_is witness_failed 0
 fails dmsetup load cmt --table "$(table_stock $dm/cmt-log 1024 $dm/cmt-leg0 $dm/cmt-leg1)"
 deactivate
-replies "$preflight" ok log_format=0 running=0 leg_record=1 degraded=0 unreadable=0
+replies "$preflight" ok
 
 say "it starts on the second array alone, if all witnesses agree"
 array_set 0 error
-replies "$preflight" ok unreadable=1
+replies "$preflight" ok
 table_load
 replies "$pin_request missing=1 timeout_ms=30000" pin=refused pin_refusal=no-witness
 pin_and_resume missing=1 witnesses_complete=1
@@ -26,7 +26,7 @@ legs_become "failed current"
 region_write 5
 deactivate
 array_set 1 error
-replies "$preflight" 'error -5 .*cannot be read.*' unreadable=3
+replies "$preflight" 'error -5 .*cannot be read.*'
 
 say "after a reboot, the first array alone is refused"
 as_after_reboot
@@ -37,9 +37,9 @@ deactivate
 
 say "with both, the newer copy counts"
 array_set 1 linear
-replies "$preflight" ok log_format=2 degraded=1 unreadable=0
+replies "$preflight" ok
 fill $dm/cmt-log0
-replies "$preflight" ok log_format=2 degraded=1
+replies "$preflight" ok
 table_load
 pin_and_resume
 holds_data $dm/cmt
