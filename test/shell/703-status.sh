@@ -58,15 +58,18 @@ on 2 dmsetup resume vg-data_mlog
 
 log_is core	# 840-leg-status.sh has the failure of a leg with a disk log
 table=$(part_table data_mimage_1)
-part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
+# clvmd would replace an error table at once, because the PV is there.
+on 2 dmsetup create broken --table '0 1048576 error'
+part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) linear /dev/mapper/broken 0"
 write 2 0
 bg_wait write 90
 health_is 2 degraded
 health_is 1 degraded
 metric_is 2 'mirror_leg_failed{mirror="vg/data",leg="data_mimage_1"}' 1
 ctl_picture degraded 2 status
-ctl_says 1 1 'a leg has failed: repair that first' check vg/data
+ctl_says 1 1 'nothing to compare' check vg/data
 part_is 2 data_mimage_1 "$table"
+on 2 dmsetup remove --retry broken
 health_is 1 in-sync
 
 log_is disk
