@@ -24,6 +24,7 @@ on 1 pvmove --abort 2>&1 | has 'The only copy of vg/data is on a missing PV'
 on_all dmsetup wipe_table --noflush --nolockfs vg-data
 fails bg_wait write
 for n in 1 2; do wait_for 30 "the deactivation on node $n" on $n lvchange -an vg/data; done
+wait_for 30 "the end of the change" on_all '! dmsetup ls | grep ^vg-data'
 on 1 vgreduce --removemissing --force vg
 check_gone vg/data
 arrays_remove
