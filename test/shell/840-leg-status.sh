@@ -38,7 +38,8 @@ ctl_says 1 1 'vg/data: it has no leg' leg offline $c vg/data vg/three
 ctl_says 1 1 'vg/data: no current leg would remain' leg offline $a,$b
 on 1 lvcreate -y -m1 --mirrorlog core -L 4M -n volatile vg $a $b
 on 1 lvcreate -y -m1 --mirrorlog disk -L 4M -n with_one_log vg $a $b
-ctl_says 2 1 'vg/with_one_log: ' leg offline $a
+log_pv=$(get_lv 1 vg/with_one_log_mlog devices)
+ctl_says 2 1 'vg/with_one_log: ' leg offline "${log_pv%(*}"
 ctl_says 2 0 '^warning +logs +vg/with_one_log, .*no copy of its log remains' doctor
 has 'vg/volatile, .*core log' <<< "$ctl_said"
 on 1 lvremove -y vg/volatile vg/with_one_log
