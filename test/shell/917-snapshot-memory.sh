@@ -12,6 +12,7 @@ for array in "${arrays[@]}"; do
 	on_all "printf '%s\\n' '0 65536 linear /dev/ubd$array $array_offset' \
 		'65536 2147483648 zero' | dmsetup create $array"
 done
+on 1 wipefs -qa /dev/mapper/{a,b,c}	# the labels of an earlier script have its sizes
 on 1 vgcreate -qq --shared vg /dev/mapper/{a,b,c}
 on_all vgchange -qq --lock-start vg
 
