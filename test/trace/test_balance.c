@@ -24,9 +24,10 @@ static const char node_fails[] =
 
 static const char without_module[] =
 	"mirrored\nnosync\n" START_2 TARGET(1) ACTIVATE(2)
+	READS(1, any)
 	"setsync 2 3 0 ...\n"
 	"flow ...\n"
-	READS(1, any)
+	READS(1, first)
 	"insync 2 3\n"
 	"> 2 reply IN_SYNC 0 1\n";
 
@@ -35,7 +36,7 @@ static const char no_quorum[] = BOTH_BALANCE "view 2 1 2 noquorum ...\n" READS(1
 int main(void)
 {
 	trace_play("not until a failed node's dirty bits are merged", node_fails);
-	trace_play("also beside dm-mirror, which always writes every current leg", without_module);
+	trace_play("also beside dm-mirror, until it has a leg error", without_module);
 	trace_play("not without quorum", no_quorum);
 	return tap_done();
 }
