@@ -3,6 +3,9 @@
 # Scenarios for the setup of the nodes. Both have the module.
 dlm_conf=/etc/dlm/dlm.conf
 
+# shellcheck disable=SC2154 # of the scenario that runs
+notice_ended() { view_wait 1 ".notices | any(.kind == \"$kind\" and (.accepted | not))" false; }
+
 finding_fencing_missing() {
 	on 2 mount --bind /dev/null /host/rig/node/fence
 	raised 'fence agent /host/rig/node/fence is not installed'
