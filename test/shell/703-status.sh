@@ -58,18 +58,19 @@ on 2 dmsetup resume vg-data_mlog
 
 log_is core	# 840-leg-status.sh has the failure of a leg with a disk log
 table=$(part_table data_mimage_1)
-# clvmd would replace an error table at once, because the PV is there.
-on 2 dmsetup create broken --table '0 1048576 error'
-part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) linear /dev/mapper/broken 0"
+# clvmd would give the leg its table back if LVM found the PV.
+disk=$(get_lv 1 vg/data_mimage_1 devices) disk=${disk%(*}
+on 2 "cp /etc/lvm/lvm.conf /run; echo 'devices/global_filter = \"r|$disk\$|\"' >> /etc/lvm/lvm.conf"
+part_is 2 data_mimage_1 "0 $(part_sectors data_mimage_1) error"
 write 2 0
 bg_wait write 90
-health_is 2 degraded
-health_is 1 degraded
+health_is 2 leg-failed
+health_is 1 leg-failed
 metric_is 2 'mirror_leg_failed{mirror="vg/data",leg="data_mimage_1"}' 1
-ctl_picture degraded 2 status
-ctl_says 1 1 'nothing to compare' check vg/data
+ctl_picture leg-failed 2 status
+ctl_says 1 1 'a leg has failed: repair that first' check vg/data
 part_is 2 data_mimage_1 "$table"
-on 2 dmsetup remove --retry broken
+on 2 mv /run/lvm.conf /etc/lvm/lvm.conf
 health_is 1 in-sync
 
 log_is disk
