@@ -38,12 +38,9 @@ static const json_t *vg_lists(const struct forecast_lv *lv, const char *key)
 	return doc_get(doc_get(lv->vg, key), basename(lv->name));
 }
 
-/* A mirror that is listed as unfinished may have got the copies of its log since. */
 static bool must_survive(const struct forecast *f, size_t nr)
 {
-	const struct survival_lv *lv = &f->cluster.lv[nr];
-
-	return (lv->is_mirror && !lv->is_unfinished) || vg_lists(&f->lv[nr], "bare_stores");
+	return f->cluster.lv[nr].is_mirror || vg_lists(&f->lv[nr], "bare_stores");
 }
 
 static json_t *risk_report(struct review *r, size_t nr, enum finding_id id, enum cause cause)
