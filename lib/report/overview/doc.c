@@ -80,10 +80,13 @@ void doc_set_text(json_t *object, const char *key, const char *text)
 
 json_t *doc_unicode(const char *text)
 {
+	json_t *string = json_string(text);
 	char printable[TEXT_BYTES];
 
+	if (string)
+		return string;
 	report_text(printable, sizeof(printable), text);
-	return json_string(text) ?: json_string_nocheck(printable);
+	return json_string_nocheck(printable);
 }
 
 void doc_printf(json_t *object, const char *key, const char *fmt, ...)

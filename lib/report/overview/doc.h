@@ -38,7 +38,7 @@ bool doc_is(const json_t *object, const char *key, const char *text);
 /* These take over @value and return it. NULL is stored as null. */
 json_t *doc_set(json_t *object, const char *key, json_t *value);
 json_t *doc_append(json_t *array, json_t *value);
-/* A new string. Only if @text is not UTF-8 does it change as below. */
+/* A new string. If @text is not UTF-8, bytes that are not printable ASCII become '?'. */
 json_t *doc_unicode(const char *text);
 /* Bytes that are not printable ASCII become '?'. */
 void doc_printf(json_t *object, const char *key, const char *fmt, ...) CM_PRINTF(3, 4);
