@@ -38,7 +38,6 @@ survivor() { echo "# not tested: $1"; }
 
 git -C "$top" ls-files -z | tar -C "$top" --null -T - -c | tar -C "$tree" -x &&
 	mkdir -p "$CM_TOP_BUILDDIR" && (cd "$CM_TOP_BUILDDIR" && ../../configure -q) || exit
-unset CC CFLAGS	# scripts/kernel-tree would rebuild the kernel for another compiler
 # shellcheck source=test/shell/flush-mutants
 . "$top/test/shell/flush-mutants"
 all_finish
