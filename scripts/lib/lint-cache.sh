@@ -15,7 +15,7 @@ settings_shell() {
 }
 
 settings_python() { mypy --version; }
-settings_javascript() { tsc --version && NODE_PATH=/usr/share/nodejs eslint --version; }
+settings_javascript() { cat package-lock.json; }
 
 settings_c() {
 	local flags=("${c_flags[@]//"$build"/}")

@@ -82,12 +82,13 @@ like 'clang-tidy in the module' "$out" 'kmod/.*new.c:4:.*redundant-expression'
 like 'and in its header' "$out" 'kmod/.*new.h:1:.*macro-parentheses'
 
 like 'a named file is read even if exempt' "$(env -C test ../scripts/lint old.sh)" SC2164
-mkdir page && cp "$CM_TOP_SRCDIR"/cockpit/{tsconfig,.eslintrc}.json page
+mkdir page && cp "$CM_TOP_SRCDIR"/cockpit/{tsconfig.json,eslint.config.mjs} page
+cp "$CM_TOP_SRCDIR"/package{,-lock}.json .
 echo 'document.body.innerHTML = 1;' > page/new.js
 out=$(scripts/lint page/new.js 2>&1)
 is 'findings in JavaScript fail the run' "$?" 1
 like 'tsc' "$out" 'new.js.1,1.: error TS2322'
-like 'eslint' "$out" 'new.js:1:.*must stay text'
+like 'eslint' "$out" '^ *1:.*must stay text'
 echo 'def untyped(x): pass' > scripts/new.py
 like 'mypy' "$(scripts/lint scripts/new.py)" 'new.py:1:.*no-untyped-def'
 out=$(scripts/lint absent.c 2>&1)
