@@ -81,6 +81,15 @@ AC_DEFUN([CM_FLAG], [
 dnl -- programs --------------------------------------------------------------------------------
 
 AC_PROG_CC
+AC_MSG_CHECKING([whether $CC is GCC 16 or later])
+AC_COMPILE_IFELSE([AC_LANG_SOURCE([[
+	/* Coverage and the fuzzers are built by clang. */
+	#if __GNUC__ < 16 && __clang_major__ < 19
+	#error
+	#endif]])],
+	[AC_MSG_RESULT([yes])],
+	[AC_MSG_RESULT([no])
+	 AC_MSG_ERROR([$CC is too old: install GCC 16, or name it with CC=gcc-16])])
 AC_CHECK_TOOL([AR], [ar], [ar])
 AC_PATH_PROG([INSTALL], [install], [install])
 AC_PATH_TOOL([PKG_CONFIG], [pkg-config])
@@ -114,6 +123,9 @@ fi
 HARDEN_CFLAGS=
 HARDEN_LDFLAGS=
 CM_FLAG([-fstack-protector-strong], [HARDEN_CFLAGS="$HARDEN_CFLAGS -fstack-protector-strong"])
+dnl Without it, GCC's { 0 } clears only the first member of a union, and no padding.
+CM_FLAG([-fzero-init-padding-bits=all],
+	[HARDEN_CFLAGS="$HARDEN_CFLAGS -fzero-init-padding-bits=all"])
 CM_FLAG([-fPIE -pie], [HARDEN_CFLAGS="$HARDEN_CFLAGS -fPIE"; HARDEN_LDFLAGS=-pie])
 CM_FLAG([-Wl,-z,relro,-z,now], [HARDEN_LDFLAGS="$HARDEN_LDFLAGS -Wl,-z,relro,-z,now"])
 

@@ -3,8 +3,6 @@
 #ifndef CM_BASE_DLM_RECOVERY_H
 #define CM_BASE_DLM_RECOVERY_H
 
-#include <stdbool.h>
-
 enum dlm_recovery {
 	DLM_RECOVERY_NO_LOCKSPACE,
 	DLM_RECOVERY_STOPPED,	/* requests wait in the kernel */

@@ -3,7 +3,6 @@
 #ifndef CM_FILE_H
 #define CM_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/assert.h"

@@ -3,7 +3,6 @@
 #ifndef CM_BASE_NUMBER_FILE_H
 #define CM_BASE_NUMBER_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define NUMBER_FILE_MAX 8U	/* members */

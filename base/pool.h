@@ -7,7 +7,6 @@
 #ifndef CM_BASE_POOL_H
 #define CM_BASE_POOL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Zero at first. All its entries have one type. */
@@ -21,6 +20,6 @@ void *pool_next(const void *entry);
 
 /* Visits the free entries too. */
 #define pool_for_each(type, entry, pool) \
-	for (__typeof__(type) *(entry) = (pool)->first; (entry); (entry) = pool_next(entry))
+	for (typeof(type) *(entry) = (pool)->first; (entry); (entry) = pool_next(entry))
 
 #endif

@@ -3,7 +3,6 @@
 #ifndef CM_PROCESS_H
 #define CM_PROCESS_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define PROCESS_NULL (-2)	/* as a descriptor: /dev/null */

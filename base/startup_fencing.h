@@ -3,8 +3,6 @@
 #ifndef CM_STARTUP_FENCING_H
 #define CM_STARTUP_FENCING_H
 
-#include <stdbool.h>
-
 /*
  * Did Pacemaker fence all unseen nodes before it started the running dlm_controld? See
  * doc/internals/pacemaker.md. Touches only /run, and allocates nothing.

@@ -3,7 +3,6 @@
 #ifndef CM_BASE_SYSFS_H
 #define CM_BASE_SYSFS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -34,7 +34,7 @@ static const char help[] =
 	"  -h, --help            this text\n"
 	"  -V, --version         version\n";
 
-static void __attribute__((noreturn)) usage_error(const char *text)
+[[noreturn]] static void usage_error(const char *text)
 {
 	if (text)
 		fprintf(stderr, NAME ": %s\n", text);

@@ -9,8 +9,6 @@
 #ifndef CM_MIRROR_FORMER_MIRROR_H
 #define CM_MIRROR_FORMER_MIRROR_H
 
-#include <stdbool.h>
-
 #define FORMER_MIRROR_DIR CM_RUN_DIR "/former-mirrors" /* for @dir; needs lib/daemon/paths.h */
 
 /* If the note cannot be written, the LV has to be deactivated on each node. */

@@ -8,8 +8,6 @@
 #ifndef CM_ACTIVATE_RESOURCE_AGENT_H
 #define CM_ACTIVATE_RESOURCE_AGENT_H
 
-#include <stdbool.h>
-
 /* Has an agent started this process? */
 bool resource_agent_is_caller(void);
 

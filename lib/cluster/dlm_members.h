@@ -6,8 +6,6 @@
 #ifndef CM_CLUSTER_DLM_MEMBERS_H
 #define CM_CLUSTER_DLM_MEMBERS_H
 
-#include <stdbool.h>
-
 /* Does @lockspace still run with a member whose connection is closed? @sys: "/sys/kernel". */
 bool dlm_runs_with_closed_member(const char *sys, const char *lockspace);
 

@@ -3,7 +3,6 @@
 #ifndef CM_CLUSTER_QUORUM_PROBE_H
 #define CM_CLUSTER_QUORUM_PROBE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* All zero while corosync does not run. */

@@ -10,7 +10,6 @@
 #ifndef CM_CLUSTER_REMAINDER_H
 #define CM_CLUSTER_REMAINDER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/cluster/clu.h"

@@ -10,7 +10,6 @@
 #ifndef CM_CORE_WRITER_LOAD_H
 #define CM_CORE_WRITER_LOAD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define WRITER_LOAD_REST_MS 2000U

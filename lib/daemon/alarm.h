@@ -9,7 +9,6 @@
 #ifndef CM_DAEMON_ALARM_H
 #define CM_DAEMON_ALARM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Kinds. These words appear in JSON, metrics and D-Bus; cmirrorctl(8) lists them. */

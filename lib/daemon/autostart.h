@@ -8,8 +8,6 @@
 #ifndef CM_DAEMON_AUTOSTART_H
 #define CM_DAEMON_AUTOSTART_H
 
-#include <stdbool.h>
-
 /* The script sets this for its commands, whose activations then yield to autostart_exclude(). */
 #define AUTOSTART_VARIABLE "CMIRROR_AUTOSTART"
 

@@ -8,8 +8,6 @@
 #ifndef CM_DAEMON_CIB_H
 #define CM_DAEMON_CIB_H
 
-#include <stdbool.h>
-
 #define CIB_NAME_BYTES	128
 
 enum cib_fact {

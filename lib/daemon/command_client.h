@@ -3,7 +3,6 @@
 #ifndef CM_COMMAND_CLIENT_H
 #define CM_COMMAND_CLIENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/err.h"

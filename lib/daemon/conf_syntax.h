@@ -8,8 +8,6 @@
 #ifndef CM_DAEMON_CONF_SYNTAX_H
 #define CM_DAEMON_CONF_SYNTAX_H
 
-#include <stdbool.h>
-
 #include "base/assert.h"
 #include "base/err.h"
 

@@ -8,8 +8,6 @@
 #ifndef CM_DAEMON_PACEMAKER_H
 #define CM_DAEMON_PACEMAKER_H
 
-#include <stdbool.h>
-
 #include "lib/daemon/cib.h"
 
 #ifndef CM_HELPER_DIR

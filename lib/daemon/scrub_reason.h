@@ -3,8 +3,6 @@
 #ifndef CM_DAEMON_SCRUB_REASON_H
 #define CM_DAEMON_SCRUB_REASON_H
 
-#include <stdbool.h>
-
 #include "base/err.h"
 
 /* The text is empty if there is no reason. */

@@ -8,7 +8,6 @@
 #ifndef CM_DAEMON_SCRUB_RECORD_H
 #define CM_DAEMON_SCRUB_RECORD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/assert.h"

@@ -8,8 +8,6 @@
 #ifndef CM_DAEMON_TEMPORARY_H
 #define CM_DAEMON_TEMPORARY_H
 
-#include <stdbool.h>
-
 #include "base/assert.h"
 #include "base/err.h"
 

@@ -6,7 +6,6 @@
 #ifndef CM_ARRAY_ID_H
 #define CM_ARRAY_ID_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

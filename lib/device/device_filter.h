@@ -9,8 +9,6 @@
 #ifndef CM_MIRROR_DEVICE_FILTER_H
 #define CM_MIRROR_DEVICE_FILTER_H
 
-#include <stdbool.h>
-
 struct device_filter;
 
 /* Read this node's configuration, which runs lvmconfig. Returns NULL on failure. */

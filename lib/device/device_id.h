@@ -3,7 +3,6 @@
 #ifndef CM_DEVICE_DEVICE_ID_H
 #define CM_DEVICE_DEVICE_ID_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define MIR_UUID_BYTES		39U	/* "8uPrff-qdQz-QTUm-14hr-fAUG-Wxdk-E5oCov" with the NUL */

@@ -3,7 +3,6 @@
 #ifndef CM_MIRROR_DEVICES_FILE_H
 #define CM_MIRROR_DEVICES_FILE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/types.h>
 

@@ -6,7 +6,6 @@
 #ifndef CM_DEVICE_DISK_WATCH_H
 #define CM_DEVICE_DISK_WATCH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

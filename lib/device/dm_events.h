@@ -3,7 +3,6 @@
 #ifndef CM_DM_EVENTS_H
 #define CM_DM_EVENTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

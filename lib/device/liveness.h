@@ -9,8 +9,6 @@
 #ifndef CM_DEVICE_LIVENESS_H
 #define CM_DEVICE_LIVENESS_H
 
-#include <stdbool.h>
-
 #include "lib/device/pv_mark.h"
 
 /* Identifies a boot, from its id in hexadecimal digits with or without hyphens. Never 0. */

@@ -6,7 +6,6 @@
 #ifndef CM_DEVICE_LUN_ID_H
 #define CM_DEVICE_LUN_ID_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -3,7 +3,6 @@
 #ifndef CM_DEVICE_LUN_RULES_H
 #define CM_DEVICE_LUN_RULES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,8 +8,6 @@
 #ifndef CM_DEVICE_PRIVATE_NAME_H
 #define CM_DEVICE_PRIVATE_NAME_H
 
-#include <stdbool.h>
-
 #include "base/assert.h"
 
 #define PRIVATE_PREFIX "clvmd:"	/* a VG's name has no colon */

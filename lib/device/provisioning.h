@@ -3,8 +3,6 @@
 #ifndef CM_MIRROR_PROVISIONING_H
 #define CM_MIRROR_PROVISIONING_H
 
-#include <stdbool.h>
-
 /*
  * Do all of them keep it zero? Without that promise, a block can read as zeros until a write nearby
  * allocates it. @dir is the device's directory in sysfs. Only an NVMe disk gets a command.

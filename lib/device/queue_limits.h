@@ -8,7 +8,6 @@
 #ifndef CM_DEVICE_QUEUE_LIMITS_H
 #define CM_DEVICE_QUEUE_LIMITS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -3,7 +3,6 @@
 #ifndef CM_QUEUEING_H
 #define CM_QUEUEING_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define MULTIPATH_TIMEOUT_FILE "/sys/module/dm_multipath/parameters/queue_if_no_path_timeout_secs"

@@ -3,7 +3,6 @@
 #ifndef CM_FORMAT_GUARD_STATUS_H
 #define CM_FORMAT_GUARD_STATUS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

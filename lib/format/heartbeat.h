@@ -12,7 +12,6 @@
 #ifndef CM_FORMAT_HEARTBEAT_H
 #define CM_FORMAT_HEARTBEAT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

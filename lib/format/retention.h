@@ -10,8 +10,6 @@
 #ifndef CM_FORMAT_RETENTION_H
 #define CM_FORMAT_RETENTION_H
 
-#include <stdbool.h>
-
 enum vg_standing {
 	VG_UNKNOWN,	/* this node has no record of it */
 	VG_INCOMPLETE,	/* some PV was not read, or has another text */

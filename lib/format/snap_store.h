@@ -6,7 +6,6 @@
 #ifndef CM_FORMAT_SNAP_STORE_H
 #define CM_FORMAT_SNAP_STORE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

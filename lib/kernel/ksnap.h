@@ -8,7 +8,6 @@
 #ifndef CM_KERNEL_KSNAP_H
 #define CM_KERNEL_KSNAP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/err.h"

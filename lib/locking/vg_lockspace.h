@@ -7,8 +7,6 @@
 #ifndef CM_LOCKING_VG_LOCKSPACE_H
 #define CM_LOCKING_VG_LOCKSPACE_H
 
-#include <stdbool.h>
-
 #include "base/assert.h"
 
 enum vg_lockspace_mode {

@@ -9,7 +9,6 @@
 #ifndef CM_LOCKING_VG_TURNS_H
 #define CM_LOCKING_VG_TURNS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define VG_TURNS_STREAK_MS	5000U

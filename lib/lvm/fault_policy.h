@@ -3,7 +3,6 @@
 #ifndef CM_MIRROR_FAULT_POLICY_H
 #define CM_MIRROR_FAULT_POLICY_H
 
-#include <stdbool.h>
 #include <string.h>
 
 #define FAULT_POLICY_LEG	"activation/mirror_image_fault_policy"

@@ -177,7 +177,7 @@ static uint32_t due_list(const char *path, dev_t dev[COVERS_MAX])
 	return count;
 }
 
-static _Noreturn void probes_run(const dev_t *dev, uint32_t count)
+[[noreturn]] static void probes_run(const dev_t *dev, uint32_t count)
 {
 	_Alignas(PROBE_BYTES) char block[PROBE_BYTES];
 

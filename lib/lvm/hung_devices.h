@@ -9,7 +9,6 @@
 #ifndef CM_LVM_HUNG_DEVICES_H
 #define CM_LVM_HUNG_DEVICES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

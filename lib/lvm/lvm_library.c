@@ -11,7 +11,7 @@
 #include "lib/lvm/hung_devices.h"
 
 #define LIBRARY "liblvm2cmd.so.2.03"
-#define REAL(function) ((__typeof__(&(function)))symbol_find(#function))
+#define REAL(function) ((typeof(&(function)))symbol_find(#function))
 
 static lvm2_log_fn_t log_function;
 

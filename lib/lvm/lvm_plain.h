@@ -3,8 +3,6 @@
 #ifndef CM_LVM_PLAIN_H
 #define CM_LVM_PLAIN_H
 
-#include <stdbool.h>
-
 #include "lib/lvm/commit_plan.h"
 
 #define LVM_NAME "lvm"

@@ -8,7 +8,6 @@
 #ifndef CM_MIRROR_LVM_VERSION_H
 #define CM_MIRROR_LVM_VERSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LVM_VERSION(major, minor, patch) ((major) * 1000000U + (minor) * 1000U + (patch))

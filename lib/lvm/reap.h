@@ -6,7 +6,6 @@
 #ifndef CM_MIRROR_REAP_H
 #define CM_MIRROR_REAP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

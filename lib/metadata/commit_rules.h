@@ -7,7 +7,6 @@
 #ifndef CM_MIRROR_COMMIT_RULES_H
 #define CM_MIRROR_COMMIT_RULES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/assert.h"

@@ -11,7 +11,6 @@
 #ifndef CM_METADATA_CACHE_H
 #define CM_METADATA_CACHE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

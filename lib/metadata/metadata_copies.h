@@ -8,8 +8,6 @@
 #ifndef CM_MIRROR_METADATA_COPIES_H
 #define CM_MIRROR_METADATA_COPIES_H
 
-#include <stdbool.h>
-
 #include "lib/metadata/vgtext.h"
 
 struct metadata_copy {

@@ -10,7 +10,6 @@
 #define CM_MIRROR_METADATA_PARSE_H
 
 #include <libdevmapper.h>
-#include <stdbool.h>
 
 struct dm_config_tree *metadata_parse(const char *text);
 /* The VG's own values and its PVs. The LVs may be left out. */

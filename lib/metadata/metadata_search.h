@@ -8,8 +8,6 @@
 #ifndef CM_METADATA_SEARCH_H
 #define CM_METADATA_SEARCH_H
 
-#include <stdbool.h>
-
 /* Does any section have the setting @key with the string @value, alone or in a list? */
 bool metadata_has_value(const char *text, const char *key, const char *value);
 /* Does the VG, a PV or an LV have a tag that begins with @prefix? */

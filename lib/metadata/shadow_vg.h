@@ -9,8 +9,6 @@
 #ifndef CM_MIRROR_SHADOW_VG_H
 #define CM_MIRROR_SHADOW_VG_H
 
-#include <stdbool.h>
-
 #include "lib/lvm/lvm_here.h"
 #include "lib/metadata/vgtext.h"
 

@@ -3,7 +3,6 @@
 #ifndef CM_MIRROR_VGTEXT_AREA_H
 #define CM_MIRROR_VGTEXT_AREA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

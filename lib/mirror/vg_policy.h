@@ -3,7 +3,6 @@
 #ifndef CM_MIRROR_VG_POLICY_H
 #define CM_MIRROR_VG_POLICY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define POLICY_TAG_MIRRORS	"cmirror_mirrors="	/* followed by the value of -m */

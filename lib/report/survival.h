@@ -6,7 +6,6 @@
 #ifndef CM_SURVIVAL_H
 #define CM_SURVIVAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -44,10 +44,10 @@ def read_programs(sources: Sources, build: Path, profiles: list[Path], work: Pat
     merged = build / 'merged.profdata'
     (work / 'profiles').write_text(''.join(f'{path}\n' for path in profiles))
     # A program that was killed while it created its profile leaves one without counts.
-    run('llvm-profdata', 'merge', '--failure-mode=all', '-f', work / 'profiles', '-o', merged)
+    run('llvm-profdata-19', 'merge', '--failure-mode=all', '-f', work / 'profiles', '-o', merged)
     first, *others = programs(build)
     source = Source()
-    for line in run('llvm-cov', 'export', '--format=lcov', f'--instr-profile={merged}', first,
+    for line in run('llvm-cov-19', 'export', '--format=lcov', f'--instr-profile={merged}', first,
                     *(f'--object={path}' for path in others)).splitlines():
         kind, _, value = line.partition(':')
         number, _, rest = value.partition(',')

@@ -7,6 +7,7 @@ top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 work=$(realpath "${CM_TOP_BUILDDIR:-.}")/arm64
 root=$work/sysroot/root
 triplet=aarch64-linux-gnu
+cc=(clang-19 --target="$triplet" --sysroot="$root")	# Debian's cross GCC predates C23
 mapfile -t tests < <(cd "$top/test" && printf '%s\n' {unit,abi}/test_*.c | sed 's/\.c$//')
 
 cross_build() {
@@ -15,9 +16,8 @@ cross_build() {
 	"$top/scripts/sysroot" arm64 "$work/sysroot" && mkdir -p "$work/build" &&
 		cd "$work/build" || return
 	[ config.status -nt "$top/configure" ] ||
-		"$top/configure" --quiet --host="$triplet" --enable-werror \
-			CC="$triplet-gcc --sysroot=$root" || return
-	"$triplet-gcc" --sysroot="$root" -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -shared -fPIC \
+		"$top/configure" --quiet --host="$triplet" --enable-werror CC="${cc[*]}" || return
+	"${cc[@]}" -std=gnu23 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -shared -fPIC \
 		-o "$work/shim.so" "$top/test/cross/qemu_user_shim.c" &&
 		make -s -j"$(nproc)" && make -s -j"$(nproc)" -C test "${tests[@]}"
 }

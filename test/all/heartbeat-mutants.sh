@@ -10,7 +10,7 @@ member=lib/cluster/o2cb_member.c exchange=lib/cluster/o2cb_exchange.c
 partition=lib/cluster/o2cb_partition.c group=lib/cluster/o2cb_group.c
 control=daemons/cmirror-dlmd/control.c
 
-compile() { "${CC:-cc}" -std=gnu11 -O1 -w -D_GNU_SOURCE -I. "$@"; }
+compile() { "${CC:-cc}" -O1 -w -D_GNU_SOURCE -I. "$@"; }
 for file in $member $exchange $partition $group $control base/{assert,buf,hash}.c test/lib/tap.c \
 	test/unit/{heartbeat_sim,test_heartbeat}.c; do
 	compile -c -o "$dir/${file##*/}.o" "$file" || exit

@@ -37,6 +37,6 @@ tree_build() {
 
 # program_build FILE SOURCE|LIBRARY...
 program_build() {
-	"${CC:-cc}" -std=gnu11 -g -O2 -Wall -Wextra -D_GNU_SOURCE -I"$top" -I"$build" -o "$@" \
+	"${CC:-cc}" -g -O2 -Wall -Wextra -D_GNU_SOURCE -I"$top" -I"$build" -o "$@" \
 		"$build/lib/format/libformat.a" "$build/base/libbase.a"
 }

@@ -18,7 +18,6 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <linux/aio_abi.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -26,8 +26,8 @@ $(REPLAY): $(REPLAY_OBJECTS) lib/libtest.a $(PROGRAM_ARCHIVES) $(LIB_ARCHIVES)
 
 FUZZ_S = 60
 FUZZ =
-FUZZ_CC = clang
-FUZZ_CFLAGS = -std=gnu11 -O1 -g -pthread -fno-omit-frame-pointer -fno-common \
+FUZZ_CC = clang-19
+FUZZ_CFLAGS = -std=gnu23 -O1 -g -pthread -fno-omit-frame-pointer -fno-common \
 	-fsanitize=address,undefined -fno-sanitize-recover=undefined
 FUZZ_SOURCES = $(patsubst $(top_srcdir)/%,%,$(foreach f,$(LIB_FOLDERS) daemons/cmirrord \
 	daemons/clvmd daemons/csnapd tools,$(call sources_below,$(top_srcdir)/$(f))))

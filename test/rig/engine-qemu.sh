@@ -28,7 +28,7 @@ engine_qemu_prepare() {
 	local dir=$RIG_DIR/initramfs release module
 	release=$(ls "$RIG_IMAGE/usr/lib/modules")
 	mkdir "$dir"
-	"${CC:-cc}" -std=gnu11 -O2 -Wall -Wextra -Wshadow -Wconversion -Werror -static \
+	"${CC:-cc}" -O2 -Wall -Wextra -Wshadow -Wconversion -Werror -static \
 		-o "$dir/init" "$RIG_BASE/src/initramfs.c"
 	modprobe -d "$RIG_IMAGE/usr" -S "$release" --show-depends -a \
 		virtio_pci 9pnet_virtio 9p overlay virtio_net virtio_blk |

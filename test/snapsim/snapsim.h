@@ -115,7 +115,7 @@ struct world {
 extern struct world world;
 
 /* main.c */
-_Noreturn void violation(const char *rule);
+[[noreturn]] void violation(const char *rule);
 uint32_t random_below(uint32_t limit);
 
 /* disk.c */

@@ -37,7 +37,7 @@ static void fail_short(void *arg)
 	CM_ASSERT(one == 2);
 }
 
-static void unreachable(void *arg)
+static void not_reached(void *arg)
 {
 	(void)arg;
 	CM_UNREACHABLE();
@@ -83,7 +83,7 @@ int main(void)
 	int three[3];
 
 	OK(tap_dies(fail_short, NULL), "a false condition aborts");
-	OK(tap_dies(unreachable, NULL), "the unreachable aborts");
+	OK(tap_dies(not_reached, NULL), "the unreachable aborts");
 	OK(!tap_dies(pass, &calls), "a true condition does not");
 	pass(&calls);
 	IS_INT(calls, 1, "the condition is evaluated once");

@@ -3,7 +3,6 @@
 #ifndef CMLVM_LOCK_RELAY_H
 #define CMLVM_LOCK_RELAY_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "lib/lvm/commit_plan.h"

@@ -3,7 +3,6 @@
 #ifndef CM_TOOLS_CTL_COMMAND_H
 #define CM_TOOLS_CTL_COMMAND_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define WORDS_MAX 1024U

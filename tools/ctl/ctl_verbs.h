@@ -95,7 +95,7 @@ void help_print(FILE *out, char *const *words, bool shows_all);
 /* "start, cancel or status"; "" if @name has no subcommands. */
 void help_subcommands(const char *name, char *text, size_t size);
 /* Prints "@what: @word" and where the help is, and exits with the status for wrong arguments. */
-void __attribute__((noreturn)) usage_error(const char *what, const char *word);
+[[noreturn]] void usage_error(const char *what, const char *word);
 /* Later errors point to the help of @verb, and have its exit status. */
 void usage_verb_set(const struct verb *verb);
 

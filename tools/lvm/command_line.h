@@ -3,8 +3,6 @@
 #ifndef LVM_COMMAND_LINE_H
 #define LVM_COMMAND_LINE_H
 
-#include <stdbool.h>
-
 #define COMMAND_LINE_WORDS 64 /* LVM's limit, which includes the final NULL */
 
 /*

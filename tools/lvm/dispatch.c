@@ -57,7 +57,7 @@ bool dispatch_is_for_cmlvm(char *const *argv)
 	return !holds((const char *const *)argv, "--autoactivation") || !is_absent(LVMLOCKD_SOCKET);
 }
 
-static _Noreturn void exec_or_exit(const char *path, char *const *argv)
+[[noreturn]] static void exec_or_exit(const char *path, char *const *argv)
 {
 	lvm_plain_set_inherited();
 	(void)execv(path, argv);

@@ -7,8 +7,6 @@
 #ifndef LVM_DISPATCH_H
 #define LVM_DISPATCH_H
 
-#include <stdbool.h>
-
 #include "lib/lvm/lvm_plain.h"
 
 /* Exit codes of lvm(8). */
@@ -20,8 +18,8 @@ bool dispatch_is_this_program(const char *path);
 bool dispatch_is_for_cmlvm(char *const *argv);
 
 /* These replace the process, or exit with LVM_CANNOT_RUN after a message. */
-_Noreturn void dispatch_exec(char **argv);
-_Noreturn void dispatch_exec_plain(char **argv); /* argv[0] may also be the command */
+[[noreturn]] void dispatch_exec(char **argv);
+[[noreturn]] void dispatch_exec_plain(char **argv); /* argv[0] may also be the command */
 
 /* Runs the command in a child, which first calls @prepare unless NULL. Returns its exit code. */
 int dispatch_wait(char **argv, void (*prepare)(void));

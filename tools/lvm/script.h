@@ -3,8 +3,6 @@
 #ifndef LVM_SCRIPT_H
 #define LVM_SCRIPT_H
 
-#include <stdbool.h>
-
 /* Would LVM take @word for the name of a script? */
 bool script_exists(char *word);
 /* @program is LVM_NAME or LVM_PLAIN_NAME. Returns the exit code. */

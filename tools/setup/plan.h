@@ -7,7 +7,6 @@
 #ifndef CM_SETUP_PLAN_H
 #define CM_SETUP_PLAN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/err.h"

@@ -12,8 +12,6 @@
 #ifndef CM_SETUP_SETUP_H
 #define CM_SETUP_SETUP_H
 
-#include <stdbool.h>
-
 /* Without a @path, it asks. */
 bool setup_build(const char *path, bool is_dry_run);
 /* @names end with NULL. */

@@ -7,7 +7,6 @@
 #define CM_SETUP_TEXT_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/assert.h"

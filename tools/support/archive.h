@@ -6,7 +6,6 @@
 #ifndef CM_TOOLS_SUPPORT_ARCHIVE_H
 #define CM_TOOLS_SUPPORT_ARCHIVE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Errors of @out are the caller's to ask for. @name has 99 bytes at most, and @dir 154. */

@@ -6,7 +6,6 @@
 #ifndef CM_TOOLS_SUPPORT_COLLECT_H
 #define CM_TOOLS_SUPPORT_COLLECT_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #define REPORT_TOP "cmirror-report"

@@ -20,7 +20,6 @@
 #ifndef CM_CLVMD_DEVICE_LIMITS_H
 #define CM_CLVMD_DEVICE_LIMITS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/err.h"

@@ -3,8 +3,6 @@
 #ifndef CM_CLVMD_LV_DEVICE_H
 #define CM_CLVMD_LV_DEVICE_H
 
-#include <stdbool.h>
-
 /* Waits for no I/O. False if it is not known. */
 bool lv_device_is_gone(const char *dm_uuid);
 

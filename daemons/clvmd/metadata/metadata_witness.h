@@ -7,7 +7,6 @@
 #define CM_CLVMD_METADATA_WITNESS_H
 
 #include <inttypes.h>
-#include <stdbool.h>
 
 /* Zero until the PVs have differed once. */
 struct metadata_witness {

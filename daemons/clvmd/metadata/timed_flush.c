@@ -44,7 +44,7 @@ static void *flush_run(void *arg)
 	return NULL;
 }
 
-static _Noreturn void child_main(const struct vgtext_pvs *pvs, uint64_t deadline_ms)
+[[noreturn]] static void child_main(const struct vgtext_pvs *pvs, uint64_t deadline_ms)
 {
 	struct flush *flush = calloc(pvs->count, sizeof(*flush));
 	bool has_failed = false;

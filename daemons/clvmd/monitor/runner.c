@@ -152,7 +152,7 @@ static void urgency_drop(void)
 }
 
 /* A fork costs many times more than a probe. */
-static _Noreturn void child_repeat(struct job_run *run)
+[[noreturn]] static void child_repeat(struct job_run *run)
 {
 	sigset_t repeat;
 
@@ -167,7 +167,7 @@ static _Noreturn void child_repeat(struct job_run *run)
 	_exit(0);
 }
 
-static _Noreturn void child_main(struct job_run *run)
+[[noreturn]] static void child_main(struct job_run *run)
 {
 	struct report end = { .is_end = true };
 

@@ -10,7 +10,6 @@
 #ifndef CM_CLVMD_IO_STALL_H
 #define CM_CLVMD_IO_STALL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define IO_STALL_MS 10000U

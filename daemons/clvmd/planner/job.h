@@ -9,7 +9,6 @@
 #define CM_CLVMD_JOB_H
 
 #include <libdevmapper.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -70,7 +70,7 @@ static void *check_run(void *ctx)
 }
 
 /* It keeps no descriptor of the worker, whose end clvmd waits for. */
-static _Noreturn void child_run(const struct checks *checks)
+[[noreturn]] static void child_run(const struct checks *checks)
 {
 	pthread_attr_t attr;
 	struct rlimit files;

@@ -13,8 +13,6 @@
 #ifndef CM_CLVMD_FS_FREEZE_H
 #define CM_CLVMD_FS_FREEZE_H
 
-#include <stdbool.h>
-
 #include "base/assert.h"
 #include "base/err.h"
 

@@ -86,7 +86,7 @@ static int source_read(const struct request *request, char **text, struct cm_err
 	return r;
 }
 
-static _Noreturn void child_main(const struct request *request)
+[[noreturn]] static void child_main(const struct request *request)
 {
 	FILE *out = fdopen(REPLY_FD, "w");
 	struct reply reply;

@@ -6,8 +6,6 @@
 #ifndef CM_CLVMD_VG_DEVICES_H
 #define CM_CLVMD_VG_DEVICES_H
 
-#include <stdbool.h>
-
 #include "base/assert.h"
 #include "base/err.h"
 #include "lib/daemon/alarm.h"

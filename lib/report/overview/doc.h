@@ -9,7 +9,6 @@
 #define CM_OVERVIEW_DOC_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/assert.h"

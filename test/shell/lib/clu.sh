@@ -24,7 +24,7 @@ trap ct_cleanup EXIT
 
 [ -x "$RIG_DIR/clutool" ] || (
 	cd "$RIG_SRC"
-	"${CC:-cc}" -std=gnu11 -O1 -g -D_GNU_SOURCE -D_REENTRANT -I. -include lib/daemon/paths.h \
+	"${CC:-cc}" -O1 -g -D_GNU_SOURCE -D_REENTRANT -I. -include lib/daemon/paths.h \
 		lib/cluster/*.c base/*.c \
 		test/lib/clutool.c -o "$RIG_DIR/clutool" -pthread -lcpg -lquorum -lcmap -lcfg \
 		-lvotequorum -lcorosync_common -ldlm -ldlmcontrol

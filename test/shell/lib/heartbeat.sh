@@ -82,7 +82,7 @@ hb_forget_logs() { truncate -s 0 "$RIG_DIR"/log/syslog-*; }
 hb_wait_reset() { wait_for $((2 * hb_dead_s)) "the reset of node $1" node_gone "$1"; }
 
 hb_build_locks() {
-	[ -x "$RIG_DIR/locks" ] || "${CC:-cc}" -std=gnu11 -O2 -D_GNU_SOURCE -o "$RIG_DIR/locks" \
+	[ -x "$RIG_DIR/locks" ] || "${CC:-cc}" -O2 -D_GNU_SOURCE -o "$RIG_DIR/locks" \
 		"$RIG_SRC/test/shell/locks.c" -ldlm_lt
 }
 hb_is_granted() { grep -qsx granted "$RIG_DIR/log/bg-$1"; }

@@ -6,7 +6,7 @@ mkdir -p "$streams"
 
 # streams_recorder: makes what a node has as /host/streams/record.so.
 streams_recorder() {
-	"${CC:-cc}" -shared -fPIC -fvisibility=hidden -std=gnu11 -O1 -D_GNU_SOURCE "-I$RIG_SRC" \
+	"${CC:-cc}" -shared -fPIC -fvisibility=hidden -O1 -D_GNU_SOURCE "-I$RIG_SRC" \
 		"$RIG_SRC"/test/streams/record.c "$RIG_SRC"/lib/format/kabi*.c \
 		"$RIG_SRC"/base/*.c -o "$streams/record.so"
 }

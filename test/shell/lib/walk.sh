@@ -3,7 +3,7 @@
 # Prepares the random walk (doc/internals/walk.md). Sourced first.
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 
-"${CC:-cc}" -std=gnu11 -O2 -D_GNU_SOURCE -o "$RIG_DIR/blockio" "$RIG_SRC/test/walk/blockio.c"
+"${CC:-cc}" -O2 -D_GNU_SOURCE -o "$RIG_DIR/blockio" "$RIG_SRC/test/walk/blockio.c"
 if [ "$RIG_SAN" = 0 ]; then
 	arrays_vg a b c d
 else

@@ -9,7 +9,6 @@
 #ifndef CMLVM_RESOLVE_H
 #define CMLVM_RESOLVE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/metadata/vg_model.h"

@@ -6,7 +6,6 @@
 #ifndef CMLVM_SETTINGS_H
 #define CMLVM_SETTINGS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "tools/cmlvm/cli/cmlvm_opts.h"

@@ -25,14 +25,14 @@ static struct sockaddr_un address = { .sun_family = AF_UNIX };
 static char *real_socket;
 static pid_t server;
 
-static _Noreturn void server_end(int signal_number)
+[[noreturn]] static void server_end(int signal_number)
 {
 	(void)signal_number;
 	(void)unlink(address.sun_path);
 	_exit(0);
 }
 
-static _Noreturn void serve(int listener, pid_t command)
+[[noreturn]] static void serve(int listener, pid_t command)
 {
 	const struct sigaction end = { .sa_handler = server_end };
 	char line[LVMLOCKD_MSG_MAX];

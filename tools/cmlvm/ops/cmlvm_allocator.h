@@ -8,7 +8,6 @@
 #ifndef CMLVM_ALLOCATOR_H
 #define CMLVM_ALLOCATOR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "tools/cmlvm/cli/cmlvm_opts.h"

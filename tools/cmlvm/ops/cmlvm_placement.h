@@ -11,7 +11,6 @@
 #ifndef CMLVM_PLACEMENT_H
 #define CMLVM_PLACEMENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "tools/cmlvm/ops/cmlvm_legs.h"

@@ -5,7 +5,6 @@
  */
 #include "tools/cmlvm/ops/lv_rules.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "base/assert.h"

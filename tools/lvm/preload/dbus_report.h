@@ -3,8 +3,6 @@
 #ifndef LVM_DBUS_REPORT_H
 #define LVM_DBUS_REPORT_H
 
-#include <stdbool.h>
-
 /* In lvmdbusd's shell, runs the command (see dispatch.h) and prints its log. Otherwise false. */
 bool dbus_report_run(char **argv);
 /* Prints that log again. False if there is none. */
