@@ -238,6 +238,11 @@ enum cml_merge_state {
 	CML_MERGE_CLEARING,  /* slot pages and superblock */
 };
 
+struct cml_gone { /* per slot; what its node was when this member saw it go */
+	bool was_kmod;
+	bool was_follower; /* not the coordinator */
+};
+
 struct cml_merge { /* per slot; the coordinator's work, not replicated */
 	enum cml_merge_state state;
 	uint32_t nodeid;
@@ -441,7 +446,7 @@ struct cml {
 	struct cml_xfer xfer;
 	uint32_t merge_gen;
 	struct cml_merge merge[DISK_SLOTS_MAX];
-	bool gone_kmod[DISK_SLOTS_MAX]; /* its node was of the module when it went */
+	struct cml_gone gone[DISK_SLOTS_MAX];
 
 	/* claimant */
 	struct cml_work work[CML_WORKS];

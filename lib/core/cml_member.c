@@ -422,10 +422,12 @@ void cml_leave_deliver(struct cml *log, const struct wire_msg *msg)
 }
 
 /* Its claims stay closed (hazard L5): its kernel may be copying, whatever became of its daemon. */
-static void client_note(struct cml *log, uint32_t nodeid)
+static void departure_note(struct cml *log, uint32_t nodeid)
 {
-	log->gone_kmod[cml_slot_of(log, nodeid)] =
-		cml_mem_find(log, nodeid)->client == WIRE_CLIENT_KMOD;
+	log->gone[cml_slot_of(log, nodeid)] = (struct cml_gone){
+		.was_kmod = cml_mem_find(log, nodeid)->client == WIRE_CLIENT_KMOD,
+		.was_follower = log->coordinator != nodeid,
+	};
 }
 
 void cml_node_gone(struct cml *log, uint32_t nodeid)
@@ -441,7 +443,7 @@ void cml_node_gone(struct cml *log, uint32_t nodeid)
 	if (cml_slot_of(log, nodeid) == CML_NO_SLOT)
 		cml_claims_of_node_drop(log, nodeid);
 	else
-		client_note(log, nodeid);
+		departure_note(log, nodeid);
 	mem_del(log, nodeid);
 }
 

@@ -453,13 +453,14 @@ static void slot_pump(struct cml *log, uint32_t slot)
 	struct cml_merge *merge = &log->merge[slot];
 
 	if (merge->state == CML_MERGE_NONE) {
-		if (!is_unproven(log, slot))
+		/* Without the lock there is no proof, so a node that reboots would seem late. */
+		if (!is_unproven(log, slot) || (!log->owns_oos && log->gone[slot].was_follower))
 			return;
 		memset(merge, 0, sizeof(*merge));
 		merge->nodeid = log->slots[slot].nodeid;
 		merge->gen = ++log->merge_gen;
 		merge->gone_since_ms = log->cmn->now_ms;
-		merge->is_kmod = log->gone_kmod[slot];
+		merge->is_kmod = log->gone[slot].was_kmod;
 		state_set(log, slot, CML_MERGE_UNPROVEN);
 	}
 	/* It came back, and goes on with this slot; maybe it had said that nothing ran. */

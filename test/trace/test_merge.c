@@ -303,6 +303,27 @@ static const char coordinator_stays_away[] =
 	"wait 5000\n"
 	"> 2 kill 1\n";
 
+/* Node 3 may have been fenced, and be starting again. Its time begins with the lock. */
+static const char follower_gone_too[] =
+	ACTIVE_3
+	"stop 1\n"
+	"lose 1\n"
+	"view 2 2 3 ...\n"
+	"flow ...\n"
+	"stop 3\n"
+	"lose 3\n"
+	"view 3 2 ...\n"
+	"flow ...\n"
+	"wait 55000\n"
+	"wait 5000\n"
+	"> 2 kill 1\n"
+	"lock free\n"
+	"own 2 ...\n"
+	"flow ...\n"
+	"wait 55000\n"
+	"wait 5000\n"
+	"> 2 kill 3\n";
+
 /* ---- a kernel that waits for work ---- */
 
 /* It is told "none" while a view settles, and would not ask again. */
@@ -331,6 +352,7 @@ int main(void)
 	trace_play("a core log whose marks nobody keeps: all is out of sync", core);
 	trace_play("who comes back after a time without quorum is not killed", no_quorum_for_long);
 	trace_play("a coordinator whose daemon stays away is killed", coordinator_stays_away);
+	trace_play("but no other node while it keeps the lock", follower_gone_too);
 	trace_play("who takes over waits for the lock", without_lock);
 	trace_play("who takes over writes nothing before it has read", before_it_has_read);
 	trace_play("a damaged page of out-of-sync bits is all out of sync", oos_damaged);
