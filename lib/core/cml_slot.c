@@ -295,7 +295,7 @@ uint64_t cml_slot_drop(struct cml *log, bool flushed)
 static void recent_forget(struct cml *log)
 {
 	if (bits_any_range(&log->recent.bits, 0, log->recent.bits.count))
-		legs_tick_ask(log);
+		legs_tick_ask_unordered(log);
 	cml_recent_forget(&log->recent);
 }
 
@@ -325,9 +325,19 @@ static bool batch_has_candidate(const struct cml *log)
 	return false;
 }
 
+/*
+ * The module awaits a TICK after its flush, and a batch does not. So the bits of a table that is
+ * suspended for a reload are left to the next table, or to the leave.
+ */
+static bool are_bits_the_modules(const struct cml *log)
+{
+	return log->km.luid || (log->legs.is_pinned && log->legs.pin.client == WIRE_CLIENT_KMOD &&
+				!cml_has_running(log));
+}
+
 void cml_batch_timer(struct cml *log)
 {
-	if (log->km.luid || log->batch_flushing || log->unswept_failed ||
+	if (are_bits_the_modules(log) || log->batch_flushing || log->unswept_failed ||
 	    log->leave.step != CML_LEAVE_NONE || !cml_is_whole(log) || log->log_failed ||
 	    cml_has_failed_log(log)) /* cml_leave_start() */
 		return;

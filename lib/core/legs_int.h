@@ -338,6 +338,8 @@ void legs_marks_fetched(struct cml *log, const struct cmn_event *ev);
 bool legs_are_settled(const struct cml *log);
 /* Writes have ended. No dirty bit of an in-sync region may be cleared while a TICK is owed. */
 void legs_tick_ask(struct cml *log);
+/* The same for a batch that has yet to flush: any later TICK serves, so no message is sent. */
+void legs_tick_ask_unordered(struct cml *log);
 bool legs_tick_is_owed(const struct cml *log);
 /* Has an owed TICK sent now. Returns whether there is one. */
 bool legs_tick_demand(struct cml *log);

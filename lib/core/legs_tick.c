@@ -21,9 +21,12 @@ void legs_tick_ask(struct cml *log)
 	if (!legs_tick_is_owed(log))
 		log->legs.ticks.asked_ms = log->cmn->now_ms;
 	log->legs.ticks.asked++;
-	/* Without the module, a write asks before any flush, so a message would order nothing. */
-	if (!log->km.luid && log->leave.step == CML_LEAVE_NONE)
-		log->legs.ticks.ordered = log->legs.ticks.sent = log->legs.ticks.asked;
+}
+
+void legs_tick_ask_unordered(struct cml *log)
+{
+	legs_tick_ask(log);
+	log->legs.ticks.ordered = log->legs.ticks.sent = log->legs.ticks.asked;
 }
 
 bool legs_tick_demand(struct cml *log)

@@ -114,6 +114,20 @@ static const char tick_during_flush[] =
 	BEFORE_TICK "postsuspend 2 ...\ndeliver ...\n" TICK_SENT IS("deliver", "1 send LEG_ACK")
 	SLOW_REPORT "flushed 2 ...\n" REGION_3_IS_MISSED;
 
+/* The module asks after its flush, so only a TICK that follows a message of its node serves it. */
+static const char tick_before_module[] =
+	TWO_MODULES "legtraffic\n" IS("kticks 1", "1 send LEG_ACK\n> 1 send LEG_CHANGE");
+
+/* Without the module, the flush is still to come, so no message has to follow the write. */
+static const char write_sends_nothing[] =
+	TWO_STOCK DO("legs 2") DO("mark 2 3") DO("clear 2 3") "legtraffic\nwait 5000\nwait 5000\n";
+
+/* Only the module awaits the errors of other nodes between its flush and the clearing. */
+static const char long_reload[] =
+	TWO_MODULES DO("legs 1") "kwrite 1 8\n" DO("hold 1 1") DO("klook 1 100 5 4 8")
+	DO("wait 5000") DO("wait 5000") DO("wait 5000") DO("wait 5000")
+	IS("show 1", "slot0 3\n> oos");
+
 static const char crash_before_commit[] =
 	TWO_MODULES "ksays 2 1 ...\ndisk 2 2 ...\ndeliver ...\nwitnessed 1 ...\n"
 	POWER_CUT(2, 0) DO("pin 1")
@@ -140,6 +154,9 @@ int main(void)
 	trace_play("or another has only just answered", flush_slow_on_all);
 	trace_play("a TICK from before its flush does not serve it", tick_before_flush);
 	trace_play("nor does one during the flush", tick_during_flush);
+	trace_play("nor does one from before the module's request", tick_before_module);
+	trace_play("a write without the module sends no message", write_sends_nothing);
+	trace_play("the module's dirty bits outlast a long reload", long_reload);
 	trace_play("a witnessed failure outlives a crash before its commit", crash_before_commit);
 	return tap_done();
 }

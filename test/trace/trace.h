@@ -80,7 +80,7 @@
  *	compared N FROM TO	regions of leg B, of which the first differs
  *	pin N [1|2 [FORCE]]	with 1, all witnesses answer, and with 2, they are waived; later
  *				tables get the layout given
- *	hold N			a pin without a layout, as before a suspend
+ *	hold N [1]		a pin without a layout, as before a suspend; with 1, for the module
  *	witnessed N		its witness file is written
  *	pinned N | states N	the result of the pin; the legs according to N
  *	ksays N FAILED [JOINED] | kmarks N MARKS | klegs N	the module says, has, was told

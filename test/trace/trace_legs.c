@@ -177,7 +177,7 @@ static void records_wipe(struct trace *t, uint32_t legs)
 
 bool trace_legs_play(struct trace_node *n, const char *cmd, uint32_t first, uint32_t second)
 {
-	static const struct cml_pin hold = { .client = WIRE_CLIENT_CONNECTOR };
+	const struct cml_pin hold = { .client = first ? WIRE_CLIENT_KMOD : WIRE_CLIENT_CONNECTOR };
 	struct trace *t = n->t;
 
 	if (!strcmp(cmd, "cut"))
