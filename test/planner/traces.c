@@ -685,6 +685,12 @@ static void vgs(void)
 	node.stamp--;
 	STARTS(METADATA, 100, "1.2 32.3", "again after a commit that is undone between probes");
 
+	begin(1);
+	run_until(1);
+	node.stamp++;
+	node.model.probes_request_ms = node.now_ms;
+	STARTS(METADATA, 10, "1.3", "without waiting for the next probe if a report is outdated");
+
 	degraded_begin(0, false);
 	STARTS(SEARCH, 40, "2 5.1 21.2 37.3", "while a leg is lost");
 	STARTS(MARKS, 40, "0.5 2.6 33.7", "when legs or PVs change, and as a backstop");

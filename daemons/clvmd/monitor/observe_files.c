@@ -8,6 +8,7 @@
 #include "daemons/clvmd/kinds/snapshot_stack.h"
 #include "daemons/clvmd/metadata/metadata_witness.h"
 #include "daemons/clvmd/monitor/observe.h"
+#include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/origin_lock.h"
@@ -140,6 +141,8 @@ static void node_read(struct model *model)
 	model->witness_generation = metadata_witness_generation();
 	model->scrub_requests = scrub_stamp(SCRUB_STAMP_REQUESTS);
 	model->scrub_records = scrub_stamp(SCRUB_STAMP_RECORDS);
+	if (probes_request_take())
+		model->probes_request_ms = model->tick_ms;
 	model->has_redundancy_alarm = alarm_find_in_vg(ALARM_REDUNDANCY_LOST, NULL, &alarm);
 }
 

@@ -264,6 +264,7 @@ struct model {
 	uint64_t disk_changes;		/* counts the arrivals of devices that could be PVs */
 	uint64_t stops;			/* counts the steps of mirrors' deactivations */
 	uint64_t scrub_requests, scrub_records;	/* the stamps of scrub_store.h */
+	uint64_t probes_request_ms;	/* when a report last found a VG outdated */
 	struct job scrub_list, scrub, purge;
 	bool is_cut_off;		/* it reaches no current leg of some active mirror */
 	struct job stale_alarms, domains, shared_vgs, eviction;

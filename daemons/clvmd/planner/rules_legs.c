@@ -140,6 +140,8 @@ void rule_probe(struct plan *plan, struct model_pv *pv)
 	bool is_watched = pv->sum.has_failed_leg || pv->vg->sum.has_origin || pv->vg->deadline_s;
 	uint64_t every_ms = is_watched ? PROBE_FAST_MS : PROBE_MS;
 	struct job *next = pv->found.is_unreadable ? &pv->fail_legs : &pv->test_legs;
+	bool is_urgent = !pv->probe.ended_ms ||
+			 plan->model->probes_request_ms > pv->probe.started_ms;
 
 	if (!pv->dev)
 		return;
@@ -148,7 +150,7 @@ void rule_probe(struct plan *plan, struct model_pv *pv)
 		(void)job_start_at(&plan->schedule, next, 0);
 	/* In step, so that one commit shows on all PVs at once. */
 	(void)job_start_at(&plan->schedule, &pv->probe,
-			   pv->probe.ended_ms ? (pv->probe.ended_ms / every_ms + 1) * every_ms : 0);
+			   is_urgent ? 0 : (pv->probe.ended_ms / every_ms + 1) * every_ms);
 }
 
 struct candidate {

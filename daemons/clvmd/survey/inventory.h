@@ -57,5 +57,8 @@ json_t *inventory_load(const char *vg);	/* or NULL */
 bool probes_save(const struct model *model);
 /* @probes: the contents of INVENTORY_PROBES, or NULL. */
 bool probes_are_recent(const json_t *probes);
+/* Has the monitor probe all PVs within a second, and so read any metadata that has changed. */
+void probes_request(void);
+bool probes_request_take(void);	/* whether there was one */
 
 #endif

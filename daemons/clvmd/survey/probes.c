@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* probes.c - publishes which PVs the monitor reaches. */
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "daemons/clvmd/planner/planner.h"
 #include "daemons/clvmd/survey/inventory.h"
 
-#define PROBES_MAX_AGE_MS 10000U
+#define PROBES_MAX_AGE_MS	10000U
+#define REQUEST_PATH		INVENTORY_PROBES "-requested"
 
 /* A probe is more recent than LVM's search, which may itself hang. */
 static const char *reach_of(const struct model_pv *pv, const char *uuid)
@@ -68,4 +71,14 @@ bool probes_save(const struct model *model)
 bool probes_are_recent(const json_t *probes)
 {
 	return probes && cm_clock_ms() < doc_number(probes, "time_ms") + PROBES_MAX_AGE_MS;
+}
+
+void probes_request(void)
+{
+	(void)mknod(REQUEST_PATH, S_IFREG | 0600, 0);	/* a failure only delays the probes */
+}
+
+bool probes_request_take(void)
+{
+	return !unlink(REQUEST_PATH);
 }

@@ -6,6 +6,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/device/pvdev.h"
 #include "lib/metadata/metadata_search.h"
@@ -144,8 +145,10 @@ void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes)
 			if (doc_is(pv, "reach", "unreachable"))
 				doc_set(failing, DOC_KEY(vg), json_incref(vg));
 		}
-		if (is_outdated(vg, checks, probed))
+		if (is_outdated(vg, checks, probed)) {
 			doc_set(vg, "is_outdated", json_true());
+			probes_request();
+		}
 	}
 	if (json_object_size(failing))
 		removed_excuse(failing, probes, checks);
