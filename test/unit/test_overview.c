@@ -302,6 +302,12 @@ static void test_provisional(void)
 	verdict("ok", "its command still runs, on any node");
 
 	cluster(1);
+	set(0, "mirrors.0", "{'without_log':2}");
+	verdict("warning log-at-risk", "a mirror runs with a single log");
+	set(0, "mirrors.0", "{'unfinished':true}");
+	verdict("ok", "unless the listing is from before lvcreate added the other");
+
+	cluster(1);
 	set(2, "", "{'creating':{'0':1}}");
 	finding(0, "vg-unknown", "unknown", "");
 	verdict("unknown vg-unknown", "a VG has yet to be read");

@@ -38,9 +38,13 @@ static const json_t *vg_lists(const struct forecast_lv *lv, const char *key)
 	return doc_get(doc_get(lv->vg, key), basename(lv->name));
 }
 
+/* A mirror runs only once it is finished, so a listing that says both has an outdated layout. */
 static bool must_survive(const struct forecast *f, size_t nr)
 {
-	return f->cluster.lv[nr].is_mirror || vg_lists(&f->lv[nr], "bare_stores");
+	const struct survival_lv *lv = &f->cluster.lv[nr];
+
+	return (lv->is_mirror && !(lv->is_unfinished && lv->active_on)) ||
+	       vg_lists(&f->lv[nr], "bare_stores");
 }
 
 static json_t *risk_report(struct review *r, size_t nr, enum finding_id id, enum cause cause)
