@@ -11,6 +11,15 @@
 . "$RIG_SRC/test/shell/lib/faults.sh"
 kills() { on "$1" 'grep -w oom_kill /proc/vmstat' | awk '{ print $2 }'; }
 
+# It maps nothing. UML needs a mapping on the host for each page, and can reach the host's limit
+# before the node's memory is full.
+cat > "$RIG_DIR/hog.py" << 'END'
+import os
+fd = os.memfd_create('hog')
+while True:
+    os.write(fd, bytes(1 << 20))
+END
+
 # Behind the writers' areas: 96 MiB through the page cache, and a hog that takes what there is.
 fault_memory_short() { # fault_memory_short NODE
 	local pid kills
@@ -23,7 +32,7 @@ fault_memory_short() { # fault_memory_short NODE
 	sleep 1
 	on "$1" 'for i in 1 2 3 4; do
 		bash -c "echo 1000 > /proc/self/oom_score_adj;
-			exec perl -e \"push @a, q(x) x 1e6 while 1\""
+			exec python3 /host/hog.py"
 		sleep 1
 	done' > "$RIG_DIR/hog" 2>&1 || :
 	bg_wait pages 120

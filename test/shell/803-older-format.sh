@@ -53,6 +53,9 @@ check_refusal 2 "$objection" lvconvert -y -b --type mirror -m1 vg/linear
 on_all dd if=/dev/zero of=/dev/vg/linear bs=4k count=1 oflag=direct status=none
 
 echo "== the releases share no core log"
+check_refusal 1 'module is that of release 0.4.0' lvchange -aly vg/core
+for daemon in clvmd cmirrord; do daemon_stop 1 $daemon; done
+on 1 'rmmod dm-log-cmirror && modprobe dm-log-cmirror && cmirrord && clvmd && clvmd --await-quorum'
 check_refusal 1 "$core_objection" lvchange -aly vg/core
 check_inactive vg/core '1 2'
 for n in 1 2; do check_refusal $n "$core_objection" pvmove -n linear "$(first_pv 1 vg/linear)"; done

@@ -122,12 +122,14 @@ remove
 on 1 "blkdiscard -f -o 8M $c && blkdiscard -f -o 8M $d" 2> /dev/null
 throttle 1
 new_mirror 64 $c $d
+on 1 cmirrorctl resync pause vg/data	# or the first copy would be counted too
 written=$(on 1 cat /sys/block/sda/stat | awk '{ print $7 }')
 discard -o 16M
 ! check_synced vg/data 2> /dev/null || problem "the first copy has ended too soon"
 written=$((($(on 1 cat /sys/block/sda/stat | awk '{ print $7 }') - written) / 2))
 ((written < 12288)) || problem "a new mirror with a pattern: $written KiB were written"
 throttle 100
+on 1 cmirrorctl resync resume vg/data
 wait_sync vg/data
 are_equal "a new mirror with a pattern"
 remove
