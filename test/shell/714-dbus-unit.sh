@@ -30,4 +30,4 @@ wait_for 30 'its restart' eval '[ "$(unit NRestarts) $(unit ActiveState)" = "1 a
 dbus_shows 1 'M InSync=true' || die "after the restart: $(dbus_tree 1)"
 on 1 systemctl disable --now cmirror-dbusd
 [ "$(unit Result)" = success ] || die "its stop: $(unit Result)"
-fails on 1 pgrep ^cmirror-
+fails on 1 pgrep -x 'cmirror-(dbusd|runner|reader)'

@@ -67,7 +67,8 @@ cat > "$RIG_DIR/kill-freezer" <<'SH'
 child=$(lslocks -nro PID,PATH | awk '/\.frozen$/ { print $1 }')
 ls /run/cmirror/clvmd/fs-* && kill -KILL $child $(ps -o ppid= $child)
 SH
-bg 2 victim atphase vg-data suspended sh /host/kill-freezer
+# The freeze can be over before a program of ordinary priority has started.
+bg 2 victim chrt --fifo 99 atphase vg-data suspended sh /host/kill-freezer
 on 1 lvcreate -s -n second -L 32M vg/data || :
 bg_wait victim 60
 wait_for 60 "the recovery" on 2 '! ls /run/cmirror/clvmd | grep "frozen\|change$"'

@@ -66,7 +66,7 @@ module_make() { # module_make DEST
 
 programs_make() { # programs_make DEST
 	local programs
-	make --no-print-directory -s -C "$build/test" kmod-programs &&
+	flock "$build/kmod" make --no-print-directory -s -C "$build/test" kmod-programs &&
 		mapfile -t programs < <(basename -s .c "$top"/test/kmod/test_*.c) &&
 		install -D -t "$1/usr/local/lib/cmirror-kmod" \
 			"${programs[@]/#/$build/test/kmod/}" &&
