@@ -58,7 +58,10 @@ for daemon in clvmd cmirrord; do daemon_stop 1 $daemon; done
 on 1 'rmmod dm-log-cmirror && modprobe dm-log-cmirror && cmirrord && clvmd && clvmd --await-quorum'
 check_refusal 1 "$core_objection" lvchange -aly vg/core
 check_inactive vg/core '1 2'
-for n in 1 2; do check_refusal $n "$core_objection" pvmove -n linear "$(first_pv 1 vg/linear)"; done
+pv=$(get_lv 1 vg/linear devices)
+# The pvmove of 0.4.0 fails while the new leg of an earlier change exists.
+wait_for 60 "the removal of that leg" fails on 2 lvs vg/linear_newleg_0
+for n in 2 1; do check_refusal $n "$core_objection" pvmove -n linear "${pv%(*}"; done
 [ "$(get_lv 1 vg/linear segtype)" = linear ]
 
 echo "== node 2 follows a log that node 1 has converted, and cannot convert it back"

@@ -18,10 +18,15 @@ moves 'ab cb ab' $pv/a:1-3 $pv/c
 moves 'ab' -n data $pv/c $pv/a:1-3
 
 echo "== a whole PV, with LVs that are inactive, exclusive, and active only on the other node"
+# Killed changes have left one LV with a name that the move needs, and one on its source.
+for stray in "data_newleg_0 $pv/d" "data_newlog_0 $pv/b"; do
+	on 1 "lvcreate -qq -an -Zn -l1 --addtag cmirror_new vg -n $stray"
+done
 on 1 "lvcreate -an -Zn -l1 -n idle vg $pv/b && lvcreate -y -l1 -n own vg $pv/b"
 on 2 lvcreate -y -l1 -n remote vg $pv/b
 moves 'ad' $pv/b $pv/d
 [ "$(on 1 pvs --noheadings -o pv_pe_alloc_count $pv/b)" -eq 0 ] || die "the PV is not empty"
+fails on 1 lvs vg/data_newlog_0
 check_inactive vg/idle "1 2"
 check_inactive vg/remote 1
 check_refusal 2 'locked by other host' lvchange -asy vg/own

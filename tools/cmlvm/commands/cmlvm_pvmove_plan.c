@@ -8,6 +8,7 @@
 
 #include "lib/edit/move_edit.h"
 #include "lib/metadata/free_extents.h"
+#include "lib/metadata/metadata_search.h"
 #include "lib/metadata/vgtext.h"
 #include "lib/mirror/mir_legs.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
@@ -17,6 +18,7 @@
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_domains.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
+#include "tools/cmlvm/ops/cmlvm_newlegs.h"
 #include "tools/cmlvm/ops/cmlvm_placement.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 #include "tools/cmlvm/ops/lv_check.h"
@@ -420,9 +422,28 @@ static int model_read(struct planner *p)
 	return STOCK_OK;
 }
 
+/* Those of all LVs, because one on the source would be moved. Reads the model again. */
+static int strays_remove(struct planner *p)
+{
+	for (const struct vg_lv *lv = p->lvs->lv; lv < p->lvs->lv + p->lvs->count; lv++) {
+		struct cm_errmsg ignored;
+		struct mir *mir = NULL;
+
+		if (!mir_any_from_tree(p->model->tree, lv->vg, lv->lv, &mir, &ignored))
+			newlegs_strays_remove(lv, mir, p->move->opts);
+		mir_free(mir);
+	}
+	vg_model_free(p->model);
+	p->source = NULL;
+	return model_read(p);
+}
+
 static int source_find(struct planner *p)
 {
 	if (model_read(p) != STOCK_OK)
+		return STOCK_FAILED;
+	if (!p->model->is_partial && metadata_has_tag_prefix(p->model->text, MIR_TAG_NEW) &&
+	    strays_remove(p) != STOCK_OK)
 		return STOCK_FAILED;
 	if (!p->model->is_partial)
 		return p->source ? ranges_read(p) : STOCK_FAILED;

@@ -169,20 +169,6 @@ static int lost_commit(struct convert *c, const struct repair *r, const struct n
 	return rc ? STOCK_FAILED : STOCK_OK;
 }
 
-/*
- * The temporary LVs of a killed repair may take the only room. clvmd removes them at the start of a
- * change, which is too late for the placement. It creates and adopts them under one VG lock.
- */
-static void leftovers_remove(const struct convert *c, const struct mir *mir)
-{
-	for (uint32_t i = 0; i < mir->stray_count && !opts_has(c->opts, "test"); i++) {
-		struct vg_lv stray = c->lv;
-
-		snprintf(stray.lv, sizeof(stray.lv), "%s", mir->stray[i]);
-		(void)act_stock("lvremove", "--force", &stray, c->opts);
-	}
-}
-
 static int lost_replace(struct convert *c, const struct repair *r)
 {
 	struct newlegs new = { .leg = ARGS_EMPTY };
@@ -192,7 +178,7 @@ static int lost_replace(struct convert *c, const struct repair *r)
 		states_fail_unreadable(r->states);
 	repair_avoid(c, r->states->mir, r->lost);
 	if (r->replaces_legs || r->replaces_log)
-		leftovers_remove(c, r->states->mir);
+		newlegs_strays_remove(&c->lv, r->states->mir, c->opts);
 	code = replacements_plan(c, r, &new);
 	if (interrupts_seen()) {
 		fprintf(stderr, "  Interrupted: %s/%s is not repaired.\n", c->lv.vg, c->lv.lv);

@@ -10,6 +10,7 @@
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_placement.h"
 
 /* ---- where they can be ---- */
@@ -217,6 +218,16 @@ static void pvs_close(struct pvs *pvs)
 {
 	free(pvs->pv);
 	args_free(&pvs->words);
+}
+
+void newlegs_strays_remove(const struct vg_lv *lv, const struct mir *mir, const struct opts *opts)
+{
+	for (uint32_t i = 0; i < mir->stray_count && !opts_has(opts, "test"); i++) {
+		struct vg_lv stray = *lv;
+
+		(void)snprintf(stray.lv, sizeof(stray.lv), "%s", mir->stray[i]);
+		(void)act_stock("lvremove", "--force", &stray, opts);
+	}
 }
 
 int newlegs_named_pvs(const struct vg_lv *lv, const struct opts *opts, struct args *named)

@@ -31,6 +31,14 @@ int newlegs_plan(const struct vg_lv *lv, const struct legs *legs, unsigned int l
 		 bool with_log, const struct opts *opts, struct newlegs *new);
 void newlegs_free(struct newlegs *new);
 
+/*
+ * What an unfinished change of @mir has left may take the only room, or a name. clvmd removes that
+ * at the start of a change, which is too late for the placement. It creates and adopts new parts
+ * under one VG lock, so none that is still wanted can be removed here.
+ */
+struct mir;
+void newlegs_strays_remove(const struct vg_lv *lv, const struct mir *mir, const struct opts *opts);
+
 /* The PVs that the arguments name, each once, by LVM's name and with its ranges. As above. */
 int newlegs_named_pvs(const struct vg_lv *lv, const struct opts *opts, struct args *named);
 
