@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 PRODUCT = ('base', 'daemons', 'kmod', 'lib', 'tools')
+GCOV = 'x86_64-linux-gnu-gcov'  # that of the module's compiler (scripts/kernel-tree)
 
 
 @dataclass
@@ -64,7 +65,7 @@ def read_module(sources: Sources, boot: Path) -> None:
     found = list(boot.rglob('*.gcda'))
     for data in found:
         shutil.copy('/' / data.relative_to(boot / 'gcov').with_suffix('.gcno'), data.parent)
-    for report in run('gcov', '--json-format', '--stdout', *found).splitlines() if found else []:
+    for report in run(GCOV, '--json-format', '--stdout', *found).splitlines() if found else []:
         for file in json.loads(report)['files']:
             source = sources[os.path.realpath(file['file'])]
             source.functions.update({f['start_line']: f['name'] for f in file['functions']})

@@ -7,7 +7,9 @@ top=$(cd "$(dirname "$(realpath "$0")")/../.." && pwd)
 work=$(realpath "${CM_TOP_BUILDDIR:-.}")/arm64
 root=$work/sysroot/root
 triplet=aarch64-linux-gnu
-cc=(clang-19 --target="$triplet" --sysroot="$root")	# Debian's cross GCC predates C23
+# Debian's cross GCC predates C23, so only its run-time library is used.
+cc=(clang-19 --target="$triplet" --sysroot="$root"
+	--gcc-install-dir="$(dirname "$("$triplet-gcc" -print-libgcc-file-name)")")
 mapfile -t tests < <(cd "$top/test" && printf '%s\n' {unit,abi}/test_*.c | sed 's/\.c$//')
 
 cross_build() {
@@ -25,7 +27,8 @@ cross_build() {
 # emulate NAME: through run-tests, which checks the plan and the skips. The network namespace
 # confines the netlink sockets of the shim.
 emulate() {
-	local command=(unshare --net qemu-aarch64 -L "$root" -E "LD_PRELOAD=$work/shim.so" "$1")
+	local command=(unshare --net sh -c 'ip link set lo up && exec "$@"' -
+		       qemu-aarch64 -L "$root" -E "LD_PRELOAD=$work/shim.so" "$1")
 	cd "$work/build/test" || return
 	printf '#!/bin/bash\nexec %s\n' "${command[*]@Q}" > "$1.sh" && chmod +x "$1.sh" &&
 		CM_TOP_SRCDIR=$top exec "$top/scripts/run-tests" -f "$PWD/$1.sh"
