@@ -271,6 +271,15 @@ static void check_exclusion(struct sim_mirror *m, uint32_t r, bool is_copy)
 					 m->nd->nr + 1, r, i + 1);
 }
 
+/* Its kernel has the region, or its daemon has not yet heard that the region has left its range. */
+static bool may_copy(const struct sim_node *nd, uint32_t r)
+{
+	const struct cml_claim *claim = is_whole(nd) ? cml_claim_at(nd->log, r) : NULL;
+
+	return (nd->live >= 0 && nd->mirror[nd->live].rh[r].state == RH_RECOVERING) ||
+	       (claim && claim->is_granted && claim->nodeid == nd->nr + 1);
+}
+
 /* All daemons that know this may die before such a node begins its copy. */
 uint32_t check_voided_copiers(const struct sim_mirror *m, uint32_t block)
 {
@@ -278,8 +287,7 @@ uint32_t check_voided_copiers(const struct sim_mirror *m, uint32_t block)
 	uint32_t r = block / SIM_PER_REGION, nodes = 0;
 
 	for (const struct sim_node *nd = s->node; nd < s->node + s->node_count; nd++)
-		if (nd->live >= 0 && nd->mirror[nd->live].rh[r].state == RH_RECOVERING &&
-		    has_left_claim(m->nd, r, nd->nr))
+		if (may_copy(nd, r) && has_left_claim(m->nd, r, nd->nr))
 			nodes |= 1u << nd->nr;
 	return nodes;
 }

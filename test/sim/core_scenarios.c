@@ -38,6 +38,8 @@ static bool core_start_without(struct sim *s, uint32_t leg)
 		return false;
 	if (leg)
 		return start_without(s, leg);
+	if (s->node[0].log)	/* it is not closed yet, and still knows which legs were current */
+		return true;
 	show_only(s, s->set.images & ~leg_bit(0));
 	if (!await_refusal(s, 0, LEG_REFUSAL_STALE))
 		return false;

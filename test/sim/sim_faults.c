@@ -52,8 +52,9 @@ static void tend_resumes(struct sim *s)
 	struct cml_status st;
 	uint32_t i, k;
 
+	/* A node that a script keeps suspended is no member, and must not stop the others. */
 	for (i = 0; i < s->node_count; i++)
-		if (s->node[i].is_ctl_busy)
+		if (s->node[i].is_ctl_busy && s->node[i].resume_at_us != UINT64_MAX)
 			return;
 	for (i = 0; i < s->node_count; i++) {
 		struct sim_node *nd = &s->node[i];
@@ -64,7 +65,8 @@ static void tend_resumes(struct sim *s)
 		for (k = 0; k < st.member_count; k++) {
 			struct sim_node *to = &s->node[st.member[k].nodeid - 1];
 
-			if (!st.member[k].needs_resume || to->live < 0 || !to->has_daemon)
+			if (!st.member[k].needs_resume || to->live < 0 || !to->has_daemon ||
+			    to->is_ctl_busy)
 				continue;
 			/* It would fail again at once, and a small world see a thousand tries. */
 			if (s->small && arrays_writable(to) != leg_set_all(&s->set))

@@ -186,6 +186,8 @@ static void flushed_ev(struct sim *s, const struct sim_ev *ev)
 
 	check_legs_stale(s);
 	snap->errors |= snap->legs & ~arrays_writable(&s->node[ev->node]);
+	/* A flush that an array's restart has interrupted is the first to be answered after it. */
+	snap->errors |= arrays_take_errors(s, snap->legs & ~snap->errors);
 	for_each_leg(leg, snap->legs & ~snap->errors) {
 		for (b = 0; b < s->block_count; b++) {
 			if (snap->n[leg][b] <= s->leg[leg].dur_n[b])

@@ -555,6 +555,7 @@ static const struct known_seed found_by[] = {
 	{ CLASS_RESTART, SIM_TARGET, 75 },	/* the last node of a shutdown kept dirty bits */
 	{ CLASS_RESTART, SIM_STOCK, 43 },
 	{ CLASS_STALL, SIM_TARGET, 31 },	/* a barrier waited for a leg that was dropped */
+	{ CLASS_DAEMON, SIM_MIXED, 1000007 },	/* I3 forgot a VOID that was under way */
 };
 
 static const struct known_seed found_by_first_copy[] = {
@@ -566,6 +567,9 @@ static const struct known_seed found_by_core[] = {
 	{ CLASS_LEGS, SIM_TARGET, 9100068 },	/* old metadata answered for a drop */
 	{ CLASS_RESTART, SIM_TARGET, 9205039 },	/* I3 forgot a VOID with the last daemon */
 	{ CLASS_MIX, SIM_MIXED, 900037 },	/* balanced reads beside a write that had failed */
+	{ CLASS_OUTAGE, SIM_TARGET, 1000495 },	/* the model confirmed an interrupted flush */
+	{ CLASS_RESTART, SIM_TARGET, 1000155 },	/* a script met a log that was still open */
+	{ CLASS_METADATA, SIM_MIXED, 1000108 },	/* a script's sleeping node stopped all reloads */
 };
 
 static const struct known_seed found_by_move[] = {
