@@ -15,9 +15,8 @@
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/stale_mark.h"
 
-#define ADMIT_MS	30000U
-/* The first node writes a bitmap for each slot. The largest log must fit into HOST_TIMEOUT_S. */
-#define REGIONS_PER_MS	400U
+/* For the fencing of a coordinator, or the start of the largest log; less than HOST_TIMEOUT_S. */
+#define ADMIT_MS	70000U
 #define RESUME_MS	60000U
 #define RESUME_STEP_MS	200
 #define NOTICE_STEP_MS	2000
@@ -158,8 +157,7 @@ int degraded_prepare(const struct work *w, struct act *act, struct pin *pin, str
 	int r;
 
 	mir_live_describe(act->mir, &act->devs, MIR_CLIENT_STOCK, &act->table.live);
-	*pin = (struct pin){ .table = &act->table, .cookie = &act->cookie,
-			     .timeout_ms = ADMIT_MS + mir_region_count(act->mir) / REGIONS_PER_MS,
+	*pin = (struct pin){ .table = &act->table, .cookie = &act->cookie, .timeout_ms = ADMIT_MS,
 			     .missing = act_missing_legs(act),
 			     .marked = stale_legs_marked(act->mir),
 			     .unvouched = leg_compare_needed(act->mir) };
