@@ -226,12 +226,23 @@ static void late_kill(struct cml *log, struct cml_merge *merge)
 		    "cmirrord stayed down while its mirrors are active");
 }
 
+/* Until it has that slot, only a guessed one stands for its kernel if its daemon dies again. */
+static bool awaits_own_slot(const struct cml *log, uint32_t nodeid)
+{
+	const struct cml_mem *mem = cml_mem_find_c(log, nodeid);
+
+	return mem && mem->is_replay && cml_slot_of(log, nodeid) == CML_NO_SLOT &&
+	       cml_slot_pick(log, nodeid) != CML_NO_SLOT;
+}
+
 static void unproven_pump(struct cml *log, uint32_t slot)
 {
 	struct cml_merge *merge = &log->merge[slot];
 	const struct disk_slot *entry = &log->slots[slot];
 	struct cmn_proof *proof;
 
+	if (cml_slot_is_guess(entry) && awaits_own_slot(log, entry->nodeid))
+		return;
 	if (proven_by_word(log, entry) || is_confirmed_off(log->cmn, entry)) {
 		proof_give_back(log, merge);
 		state_set(log, slot, CML_MERGE_PROVEN);

@@ -516,6 +516,10 @@ void cmn_whole_deliver(struct cmn *cmn, const struct wire_msg *msg)
 		return;
 	if (msg->type == WIRE_STATE_DONE || msg->sender != cmn->cfg.nodeid)
 		cml_sync_said_over(log);
+	/* A core log goes on without this node, whose last leg states may soon be wrong. */
+	if (log->cfg.is_core && !cml_is_whole(log) && msg->sender != cmn->cfg.nodeid &&
+	    msg->type == WIRE_SLOT)
+		log->legs.has_run = false;
 	cml_founder_check(log); /* two may have begun to found, on two sides */
 }
 

@@ -570,6 +570,8 @@ static const struct known_seed found_by_core[] = {
 	{ CLASS_OUTAGE, SIM_TARGET, 1000495 },	/* the model confirmed an interrupted flush */
 	{ CLASS_RESTART, SIM_TARGET, 1000155 },	/* a script met a log that was still open */
 	{ CLASS_METADATA, SIM_MIXED, 1000108 },	/* a script's sleeping node stopped all reloads */
+	{ CLASS_RARE, SIM_TARGET, 2001032 },	/* a daemon died between its JOIN and its slot */
+	{ CLASS_LOG, SIM_STOCK, 3000044 },	/* a nosync outlived a partition */
 };
 
 static const struct known_seed found_by_move[] = {
@@ -577,6 +579,7 @@ static const struct known_seed found_by_move[] = {
 	{ CLASS_CRASH, SIM_MIXED, 143 },	/* a flush began before a table's last write */
 	{ CLASS_DAEMON, SIM_MIXED, 81 },	/* a forgotten copy failed, and held all writes */
 	{ CLASS_LOG, SIM_TARGET, 819804705 },	/* a slow takeover was taken for the end */
+	{ CLASS_STEADY, SIM_TARGET, 3000485 },	/* a late resume had old leg states */
 };
 
 static void run_found_by(struct plan plan)
