@@ -837,6 +837,7 @@ bool cml_any_leg_failed(const struct cml *log); /* by what any member has report
 void cml_health_send(struct cml *log); /* a leg of ours has failed */
 void cml_health_deliver(struct cml *log, const struct wire_msg *msg);
 uint32_t cml_slot_pick(const struct cml *log, uint32_t nodeid);
+bool cml_has_slot_to_give(const struct cml *log);
 void cml_slot_take(struct cml *log, uint32_t slot, uint32_t nodeid);
 void cml_became_whole(struct cml *log);
 

@@ -432,9 +432,6 @@ static void departure_note(struct cml *log, uint32_t nodeid)
 
 void cml_node_gone(struct cml *log, uint32_t nodeid)
 {
-	/* It may start a core log that is in sync now, and write to it, unheard by this node. */
-	if (log->cfg.is_core)
-		cml_sync_said_over(log);
 	if (!cml_mem_find(log, nodeid))
 		return;
 	if (log->has_tables)

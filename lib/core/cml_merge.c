@@ -232,7 +232,7 @@ static bool awaits_own_slot(const struct cml *log, uint32_t nodeid)
 	const struct cml_mem *mem = cml_mem_find_c(log, nodeid);
 
 	return mem && mem->is_replay && cml_slot_of(log, nodeid) == CML_NO_SLOT &&
-	       cml_slot_pick(log, nodeid) != CML_NO_SLOT;
+	       cml_has_slot_to_give(log);	/* otherwise that slot waits for this merge */
 }
 
 static void unproven_pump(struct cml *log, uint32_t slot)
@@ -241,8 +241,10 @@ static void unproven_pump(struct cml *log, uint32_t slot)
 	const struct disk_slot *entry = &log->slots[slot];
 	struct cmn_proof *proof;
 
-	if (cml_slot_is_guess(entry) && awaits_own_slot(log, entry->nodeid))
+	if (cml_slot_is_guess(entry) && awaits_own_slot(log, entry->nodeid)) {
+		merge->gone_since_ms = log->cmn->now_ms;
 		return;
+	}
 	if (proven_by_word(log, entry) || is_confirmed_off(log->cmn, entry)) {
 		proof_give_back(log, merge);
 		state_set(log, slot, CML_MERGE_PROVEN);

@@ -81,7 +81,7 @@ static bool joiner_next(struct cml *log)
  * The last slot is nobody's. t0: 32 nodes have it active; t1: they lose power together; t2: whoever
  * opens the log finds 32 slots of the dead, none to begin with, and merges only as a member.
  */
-static bool has_slot_to_give(const struct cml *log)
+bool cml_has_slot_to_give(const struct cml *log)
 {
 	uint32_t i, n = 0;
 
@@ -106,7 +106,7 @@ static bool slot_ready(struct cml *log)
 		return false;
 	if (!xfer->slot_asked) {
 		xfer->slot = cml_slot_pick(log, xfer->nodeid);
-		if (xfer->slot == CML_NO_SLOT || !has_slot_to_give(log))
+		if (xfer->slot == CML_NO_SLOT || !cml_has_slot_to_give(log))
 			return false;
 		xfer->slot_asked = true;
 		cml_sb_changed(log);

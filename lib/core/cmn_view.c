@@ -189,6 +189,22 @@ static void node_gone(struct cmn *cmn, uint32_t nodeid)
 			dir_del(cmn, &cmn->dir[i], nodeid);
 }
 
+/* A node that has left may start a core log, and write to it, unheard by this one. */
+static void core_syncs_forget(struct cmn *cmn)
+{
+	for (uint32_t i = 0; i < cmn->log_end; i++)
+		if (cmn->log[i] && cmn->log[i]->cfg.is_core)
+			cml_sync_said_over(cmn->log[i]);
+}
+
+/* Another node runs the log. The leg states with which this node left a core log may be wrong. */
+static void past_forget(struct cml *log)
+{
+	cml_sync_said_over(log);
+	if (log->cfg.is_core && !cml_is_whole(log))
+		log->legs.has_run = false;
+}
+
 static bool runs_any_log(const struct cmn *cmn, uint32_t nodeid)
 {
 	for (uint32_t i = 0; i < cmn->dir_end; i++)
@@ -284,6 +300,7 @@ static void view_new(struct cmn *cmn, const struct cmn_event *ev)
 		peer->in_view = peer->is_ours = false;
 		peer->left_with_logs = runs_any_log(cmn, peer->nodeid);
 		node_gone(cmn, peer->nodeid);
+		core_syncs_forget(cmn);
 	}
 	for (i = 0; i < ev->view.member_count; i++) {
 		peer = peer_get(cmn, ev->view.member[i]);
@@ -465,7 +482,7 @@ void cmn_join_deliver(struct cmn *cmn, const struct wire_msg *msg)
 		if (msg->u.join.has_state)
 			dir_state_set(cmn, msg->uuid, msg->sender, true);
 		if (log && msg->u.join.has_state && msg->sender != cmn->cfg.nodeid)
-			cml_sync_said_over(log);
+			past_forget(log);
 		if (log)
 			cml_again_deliver(log, msg);
 		peer->joins_left--;
@@ -514,12 +531,10 @@ void cmn_whole_deliver(struct cmn *cmn, const struct wire_msg *msg)
 	log = cmn_find(cmn, msg->uuid);
 	if (!log)
 		return;
-	if (msg->type == WIRE_STATE_DONE || msg->sender != cmn->cfg.nodeid)
+	if (msg->type == WIRE_STATE_DONE)
 		cml_sync_said_over(log);
-	/* A core log goes on without this node, whose last leg states may soon be wrong. */
-	if (log->cfg.is_core && !cml_is_whole(log) && msg->sender != cmn->cfg.nodeid &&
-	    msg->type == WIRE_SLOT)
-		log->legs.has_run = false;
+	else if (msg->sender != cmn->cfg.nodeid)
+		past_forget(log);
 	cml_founder_check(log); /* two may have begun to found, on two sides */
 }
 
