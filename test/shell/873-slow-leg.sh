@@ -57,7 +57,7 @@ bg 1 writer 'dd if=/dev/zero of=/dev/vg/data bs=4k count=500 oflag=direct status
 	until [ -e /run/calm ]; do sleep 1; done
 	kill $!; wait'
 on 1 dd if=/dev/zero of=/dev/vg/data bs=4k count=3 oflag=direct status=none
-[ "$(reads_of 0 randread)" -gt 20 ]
+[ "$(reads_of 0 randread)" -gt 20 ] || die "leg 0 is avoided: $(on 1 cat /proc/cmirror)"
 [ "$(leg 0 slow)" = false ]
 on 1 touch /run/calm
 bg_wait writer
