@@ -5,7 +5,7 @@
 # (doc/internals/scaling.md).
 # long
 # subjects: log scale
-# rig: --mem 640M --script-time 900
+# rig: --script-time 900
 . "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/lib/one.sh"
 count=200 leg_sect=512 log_sect=1024
 all=$(seq 0 $((count - 1)))

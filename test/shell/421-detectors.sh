@@ -6,7 +6,7 @@
 # The debug kernel has teeth: of each kind of fault one is made (test/kmod/faults), which it reports
 # and the tests notice. Runs in a node.
 # subjects: module
-# rig: --kernel debug --mem 640M
+# rig: --kernel debug
 set -u
 # shellcheck source=test/shell/lib/kernel.sh
 . /src/test/shell/lib/kernel.sh

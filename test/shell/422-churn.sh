@@ -5,7 +5,7 @@
 # The programs of 402 that find the more the longer they run, under the debug kernel: everything at
 # once in several mixes, and with memory and I/O that is refused. Runs in a node.
 # subjects: module
-# rig: --kernel debug --mem 640M
+# rig: --kernel debug
 set -u
 # shellcheck source=test/shell/lib/kernel.sh
 . /src/test/shell/lib/kernel.sh

@@ -4,7 +4,7 @@
 # Lockspaces, mirrors and mounts start by themselves, except those that were stopped or are taken.
 # long
 # subjects: activation arrays systemd
-# rig: pair-arrays --systemd --mem 640M --script-time 900
+# rig: pair-arrays --systemd --script-time 900
 . "$RIG_SRC/test/shell/lib/arrays.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

@@ -4,7 +4,7 @@
 # another name, and one is gone with its LUN. All that exists starts, and nothing stays pending.
 # long
 # subjects: activation arrays metadata systemd
-# rig: pair-arrays --systemd --mem 640M --script-time 900
+# rig: pair-arrays --systemd --script-time 900
 . "$RIG_SRC/test/shell/lib/stored.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 

@@ -6,7 +6,7 @@
 # and the loss of a site then needs no force.
 # long
 # subjects: arrays scale snapshots
-# rig: pair-arrays --mem 512M --script-time 60000
+# rig: pair-arrays --script-time 60000
 . "$RIG_SRC/test/shell/lib/stored.sh"
 
 cycles=${CM_CYCLES:-20}

@@ -4,7 +4,7 @@
 # GFS2 on a mirror, through standby, a reboot and a death. No action of theirs fails.
 # long
 # subjects: manual systemd
-# rig: bare --systemd --packages --size 512M --mem 640M --script-time 2400
+# rig: bare --systemd --packages --size 512M --script-time 2400
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/faults.sh"
 . "$RIG_SRC/test/shell/lib/fs.sh"

@@ -3,7 +3,7 @@
 # Each finding about snapshots has one severity, and its advice ends it.
 # long
 # subjects: health snapshots
-# rig: pair-arrays --mem 640M --script-time 1200
+# rig: pair-arrays --script-time 1200
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/snapshots.sh"
 

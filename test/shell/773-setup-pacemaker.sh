@@ -4,7 +4,7 @@
 # VG. corosync and Pacemaker keep their configuration, and keep running.
 # long
 # subjects: setup systemd
-# rig: bare --nodes 2 --two-node --systemd --disks 2 --size 48M --mem 640M
+# rig: bare --nodes 2 --two-node --systemd --disks 2 --size 48M
 . "$RIG_SRC/test/shell/lib/setup.sh"
 
 theirs() {

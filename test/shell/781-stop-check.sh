@@ -4,7 +4,7 @@
 # the refusal stops nothing else. Users that stop with corosync, and a shutdown, are no obstacle.
 # long
 # subjects: systemd
-# rig: pair --systemd --mem 640M --script-time 900
+# rig: pair --systemd --script-time 900
 . "$RIG_SRC/test/shell/lib/aux.sh"
 . "$RIG_SRC/test/shell/lib/packages.sh"
 units=(corosync dlm lvmlockd lvmlocks cmirrord csnapd clvmd cmirror-active)

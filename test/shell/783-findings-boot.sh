@@ -3,7 +3,7 @@
 # Each finding about the next boot has one severity, and its advice ends it.
 # long
 # subjects: health systemd
-# rig: pair-arrays --systemd --mem 640M --script-time 900
+# rig: pair-arrays --systemd --script-time 900
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/setup.sh"
 

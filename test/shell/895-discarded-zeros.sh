@@ -5,7 +5,7 @@
 # accepts discards and ignores them. Array d honours them, and serves for a third leg.
 # long
 # subjects: arrays module
-# rig: single-arrays --mem 512M
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 a=/dev/mapper/a b=/dev/mapper/b c=/dev/mapper/c d=/dev/mapper/d

@@ -5,7 +5,7 @@
 # which first ignores discards, then returns a pattern for freed blocks, and then zeros.
 # long
 # subjects: arrays module
-# rig: single-arrays --mem 512M
+# rig: single-arrays
 . "$RIG_SRC/test/shell/lib/outage.sh"
 
 a=/dev/mapper/a b=/dev/mapper/b c=/dev/mapper/c d=/dev/mapper/d

@@ -4,7 +4,7 @@
 # CM_SNAPSHOTS: how many snapshots the guest has that overwrites its disk.
 # long
 # subjects: snapshots
-# rig: pair-arrays --size 640M --mem 640M --script-time 900
+# rig: pair-arrays --size 640M --script-time 900
 . "$RIG_SRC/test/shell/lib/extension.sh"
 
 count=${CM_SNAPSHOTS:-16}
