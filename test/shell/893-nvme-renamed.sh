@@ -56,6 +56,7 @@ on 1 nvme connect-all
 bg_wait writer
 latency_check "the write after the reconnection" $(($(now_ms) - from_ms)) 25000
 legs_wait 'current current'
+wait_for 60 "clean metadata" metadata_is_clean
 
 echo "== a leg that spans the lost LUN and another"
 word_fill data one 8
