@@ -56,7 +56,8 @@ array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 2000" 1
 bg 1 writer 'dd if=/dev/zero of=/dev/vg/data bs=4k count=500 oflag=direct status=none &
 	until [ -e /run/calm ]; do sleep 1; done
 	kill $!; wait'
-on 1 dd if=/dev/zero of=/dev/vg/data bs=4k count=3 oflag=direct status=none
+# udev reads the mirror after that, and a leg with a pending read would be passed over.
+on 1 'dd if=/dev/zero of=/dev/vg/data bs=4k count=3 oflag=direct status=none && udevadm settle'
 [ "$(reads_of 0 randread)" -gt 20 ] || die "leg 0 is avoided: $(on 1 cat /proc/cmirror)"
 [ "$(leg 0 slow)" = false ]
 on 1 touch /run/calm
