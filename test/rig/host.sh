@@ -9,7 +9,8 @@
 #   nodes/N.boots    how often it was started
 #   nodes/N.system   a link to the root that it boots instead of the host's
 #   silence          a FIFO that is never written
-#   mem/             tmpfs of the rig's own: disks and the nodes' memory
+#   mem/             tmpfs of the rig's own, for disks
+#   mem/ram/         another one, for the nodes' memory
 #   log/             what is kept when a run fails
 
 rig_say() { echo "rig: $*" >&2; }
@@ -82,6 +83,8 @@ net_place() {
 disks_make() {
 	local i
 	mount -t tmpfs -o size=90% tmpfs "$RIG_DIR/mem"
+	# Each host process of a node maps the node's memory, which huge pages make cheap.
+	mount -m -t tmpfs -o size=90%,huge=always tmpfs "$RIG_DIR/mem/ram"
 	for ((i = 0; i < RIG_DISKS; i++)); do
 		truncate -s "$RIG_SIZE" "$(disk_file $i)"
 	done
@@ -135,8 +138,9 @@ engine_uml_command() {
 		local RIG_UML=/usr/bin/linux.uml RIG_KERNEL='' RIG_INSTALL=/srv/rig-install
 		printf '%s\n' "$RIG_BASE/system-enter" "$(realpath "$system")" "$RIG_DIR" "$RIG_SRC"
 	fi
-	printf '%s\n' taskset -c "$(uml_cpu "$1")" env "LD_PRELOAD=$RIG_DIR/bin/uml-shim.so" \
-		"$RIG_UML"
+	# UML would treat the random gap before its heap as up to 1 GiB of further memory.
+	printf '%s\n' taskset -c "$(uml_cpu "$1")" setarch --addr-no-randomize \
+		env "LD_PRELOAD=$RIG_DIR/bin/uml-shim.so" "$RIG_UML"
 	uml_args "$1" | tr ' ' '\n'
 }
 
@@ -173,7 +177,7 @@ node_boot() {
 	mapfile -t command < <("engine_${RIG_ENGINE}_command" "$n")
 	# Sessions of their own: ^C at the rig must not reach the node, nor what a panic sends to
 	# its process group anybody else.
-	TMPDIR=$RIG_DIR/mem setsid "$RIG_DIR/bin/rig-box" -s -p "$RIG_DIR/nodes/$n.pid" \
+	TMPDIR=$RIG_DIR/mem/ram setsid "$RIG_DIR/bin/rig-box" -s -p "$RIG_DIR/nodes/$n.pid" \
 		"${command[@]}" \
 		< /dev/null >> "$RIG_DIR/log/console-$n" 2>&1 9>&- &
 	disown

@@ -144,9 +144,11 @@ pause() { rig_need_node "$1" && : > "$(pause_mark "$1")" && node_signal "$1" STO
 resume() { rig_need_node "$1" && rm -f "$(pause_mark "$1")" && node_signal "$1" CONT; }
 pause_mark() { echo "$RIG_DIR/nodes/$1.paused-$(< "$RIG_DIR/nodes/$1.boots")"; }
 
-# Guest processes are traced by the node's kernel and stand still with it; a signal to them would be
-# the guest's.
-node_signal() {
+# Debian's kernel traces the processes of its programs. They stand still with it, and a signal to
+# them would be the program's. The second round finds a process that began during the first.
+node_signal() { node_signal_once "$@" && node_signal_once "$@"; }
+
+node_signal_once() {
 	local ns pid
 	read -r ns < "$RIG_DIR/nodes/$1.pidns"
 	for pid in $(ns_pids "$ns"); do

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A shutdown waits for the users of shared LVs, and never leaves the other node waiting.
 # long
-# packaged kernel
 # subjects: snapshots systemd
 # rig: pair --systemd --script-time 1500
 . "$RIG_SRC/test/shell/lib/aux.sh"

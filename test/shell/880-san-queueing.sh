@@ -4,7 +4,6 @@
 # and repairs, whatever a LUN holds, but spares swap and what LVM does not scan. The doctor warns if
 # nothing limits the queueing.
 # long
-# packaged kernel
 # subjects: arrays san
 # rig: pair-arrays --san 2 --token 20000 --script-time 900 --disks 0
 . "$RIG_SRC/test/shell/lib/outage.sh"

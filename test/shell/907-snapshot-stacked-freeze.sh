@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # A snapshot freezes the file systems on every kind of device above its origin, and thaws them.
 # long
-# packaged kernel
 # subjects: clients snapshots
 # rig: pair --size 300M --script-time 900
 . "$RIG_SRC/test/shell/lib/aux.sh"
