@@ -11,8 +11,8 @@ unset T S CM_{ACTIVITIES,CASES,CELLS,FAULTS,FINDINGS,FORMS,MIRRORS,PARTS,PHASES,
 . "$top/test/all/lib.sh"
 
 export CM_KILLS=1 CM_STEPS=30 CM_SETS=3 CM_SNAPSHOTS=4 CM_SEED=${CM_SEED:-1}
-# Long tests wait much: two rigs for each processor would leave a quarter of the time idle.
-export CM_RIGS=${CM_RIGS:-$(($(nproc) < 3 ? 3 * $(nproc) : 8))}
+# Long tests wait much: it takes five rigs to keep a processor busy. Ten need about 9 GiB.
+export CM_RIGS=${CM_RIGS:-$(($(nproc) < 2 ? 5 : 10))}
 echo "# to repeat one script:" \
 	"CM_KERNEL=${CM_KERNEL-} CM_KILLS=$CM_KILLS CM_SEED=$CM_SEED" \
 	"CM_STEPS=$CM_STEPS CM_SETS=$CM_SETS CM_SNAPSHOTS=$CM_SNAPSHOTS test/shell/run -v NAME"

@@ -144,10 +144,10 @@ engine_uml_command() {
 	uml_args "$1" | tr ' ' '\n'
 }
 
-# Also those of an array.
+# Also those of an array. With lpj, the kernel does not time its delay loop.
 uml_common_args() {
 	echo "umid=n$1" "uml_dir=$RIG_DIR/uml/" root=/dev/root rootfstype=hostfs \
-		rootflags=/ ro quiet noreboot con=null con0=null,fd:1 \
+		rootflags=/ ro quiet noreboot con=null con0=null,fd:1 lpj=25000000 \
 		"init=$RIG_DIR/rig/node/init" \
 		"rig_node=$1" "hostdir=$RIG_DIR" "rig_src=$RIG_SRC" \
 		"vec1:transport=tap,ifname=ctl$1,depth=64,gro=1,mac=52:54:00:78:00:0$1"
