@@ -44,11 +44,11 @@ stays_away() {
 	start "$1"
 	cluster_up
 	vg_up
-	on "$1" 'cmirrorctl status' | grep -q 'No clustered mirror'
+	wait_for 30 "the mirror on node $1" check_active vg/data "$1"
+	on "$1" cmirrorctl log | fails has 'taking them over' || die "node $1 took old state over"
 }
 wait_for 30 "node 1 as the coordinator" eval '[ "$(get_status 1 coordinator)" = 1 ]'
 stays_away 1
-on 1 lvchange -aly vg/data
 stays_away 3
 
 # corosync dies under an active mirror
