@@ -26,9 +26,8 @@ on 1 lvcreate -qq -y -asy -L900G -n data vg /dev/mapper/a
 on 2 lvchange -asy vg/data
 
 echo '== only the other node lacks it'
-on 2 "mount -t ramfs none /mnt &&
-	head -c \$(awk '/MemAvailable/ { print \$2 - 70000 }' /proc/meminfo)K /dev/zero > /mnt/used"
-check_refusal 1 'n2: snapshots would lock 101 MiB' lvcreate -s -L40G -n snap vg/data /dev/mapper/b
+memory_leave 2 70000
+check_refusal 1 'n2: snapshots would lock 115 MiB' lvcreate -s -L40G -n snap vg/data /dev/mapper/b
 check_gone vg/snap
 on 1 cmirrorctl policy vg --mirrors 1 > /dev/null
 said=$(on 1 lvcreate -s -L40G -n snap vg/data 2>&1) && die "the policy has changed the verdict"
@@ -46,7 +45,7 @@ get_lv 1 vg/snap lv_size | has -x 4.00m
 echo '== an activation'
 on_all lvchange -y -aln vg/data
 on 1 lvextend -qq -L800G vg/snap /dev/mapper/b
-check_refusal 1 'would lock 2025 MiB' lvchange -y -asy vg/data
+check_refusal 1 'would lock 2039 MiB' lvchange -y -asy vg/data
 on 1 'lvchange -y -aey vg/data && lvextend -qq -L+1G vg/snap /dev/mapper/b'
 on 1 lvremove -qq -y vg/data
 arrays_remove

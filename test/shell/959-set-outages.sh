@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # Snapshot sets of two mounted GFS2 file systems, while an array is away, and when the leader's node
-# crashes. A set is refused if a node lacks the memory for its workers.
+# crashes. A set is refused if a node lacks the memory for its workers or its snapshots.
 # long
 # subjects: arrays clients snapshots
 # rig: pair-arrays --script-time 900
@@ -17,7 +17,10 @@ arrays_vg a b
 echo '== limits, and the list'
 on 1 'for lv in disk{1..16}; do lvcreate -qq -L4M -n $lv vg || exit; done'
 refused 1 'at most 16' lvcreate -s -L4M vg/disk{1..17}
+refused 1 'would lock .* of memory' lvcreate -s -L4M vg/disk{1..16}
+memory_leave 2 150000
 refused 1 'too many LVs.*memory' lvcreate -s -L4M vg/disk{1..16}
+on 2 umount /mnt
 on 1 lvcreate -qq -s -L4M -n big vg/disk{1..3}
 listed_as() {
 	on 1 cmirrorctl snapshot-sets vg |

@@ -138,7 +138,7 @@ static int size_check(const struct work *w, struct cm_errmsg *err)
 	}
 	if (next.is_store &&
 	    (snap_geometry_check(next.chunk_sect, next.chunk_sect, next.len_sect, err) ||
-	     work_limits_check_store(w, next.chunk_sect, next.len_sect, err)))
+	     work_limits_check_store(w, 0, next.chunk_sect, next.len_sect, err)))
 		return -EINVAL;
 	return room_check(&next, err);
 }

@@ -91,7 +91,7 @@ int cluster_check_limits(const struct mir *mir, struct cm_errmsg *err)
 
 int cluster_check_memory(const struct mir *mir, struct cm_errmsg *err)
 {
-	uint64_t bytes = 0;
+	uint64_t bytes = mir->snapshot_count * SNAPSHOT_MEMORY_BYTES;
 
 	for (uint32_t i = 0; i < mir->snapshot_count; i++)
 		bytes += store_memory_bytes(mir->snapshot[i].chunk_sect,

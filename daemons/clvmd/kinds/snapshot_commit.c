@@ -196,7 +196,7 @@ static int extension_check(const struct work *w, const struct lvm_size *size, st
 	if (!size->after_extents)
 		return 0;
 	return snap_geometry_check(snapshot->chunk_sect, snapshot->len_sect, store_sect, err) ?:
-	       work_limits_check_store(w, snapshot->chunk_sect, store_sect, err);
+	       work_limits_check_store(w, 0, snapshot->chunk_sect, store_sect, err);
 }
 
 /* Every node asks for it, and only the first request has anything to do. */

@@ -204,7 +204,7 @@ static int set_check(struct work *w, uint32_t count, uint32_t chunk_sect,
 		if (!cow)
 			return -EINVAL;
 		total_sect += vg_model_lv(model, cow).bytes / 512;
-		r = r ?: work_limits_check_store(each, chunk_sect, total_sect, err);
+		r = r ?: work_limits_check_store(each, count, chunk_sect, total_sect, err);
 	}
 	return r ?: cluster_check_node(count, err) == -E2BIG ? -E2BIG : 0;
 }

@@ -46,7 +46,8 @@ static void node_judge(json_t *doc, const struct report *report, const char *ori
 		    strcmp(snapshot->origin, origin) != 0)
 			continue;
 		own_count++;
-		bytes += store_memory_bytes((uint32_t)(snapshot->chunk_bytes / 512),
+		bytes += SNAPSHOT_MEMORY_BYTES +
+			 store_memory_bytes((uint32_t)(snapshot->chunk_bytes / 512),
 					    snapshot->store_bytes / 512);
 	}
 	if (!own_count)

@@ -172,11 +172,13 @@ static int store_subs_check(const struct work *w, const struct mir_snapshot *sna
 	return r;
 }
 
-int work_limits_check_store(const struct work *w, uint32_t chunk_sect, uint64_t store_sect,
-			    struct cm_errmsg *err)
+int work_limits_check_store(const struct work *w, uint32_t new_count, uint32_t chunk_sect,
+			    uint64_t store_sect, struct cm_errmsg *err)
 {
+	uint64_t table_bytes = store_memory_bytes(chunk_sect, store_sect);
+
 	return device_limits_check_memory(w->limits ?: "",
-					  store_memory_bytes(chunk_sect, store_sect), err);
+					  new_count * SNAPSHOT_MEMORY_BYTES + table_bytes, err);
 }
 
 static bool starts_mirror(const struct mir *mir, const struct mir *next)
@@ -200,7 +202,7 @@ int work_limits_check(const struct work *w, const struct mir *next, struct cm_er
 			r = store_subs_check(w, &next->snapshot[i], err);
 	for (uint32_t i = 0; !r && i < next->snapshot_count; i++)
 		if (!mir_snapshot_find(w->mir, next->snapshot[i].dm_uuid))
-			r = work_limits_check_store(w, next->snapshot[i].chunk_sect,
+			r = work_limits_check_store(w, 1, next->snapshot[i].chunk_sect,
 						    next->snapshot[i].store.len_sect, err);
 	return r;
 }

@@ -13,9 +13,9 @@ void work_limits_report(const struct work *w, struct mir_dev lv);
 
 /* On the leader. These return 0, or an error of device_limits.h with @err. */
 
-/* Check the memory for a snapshot store of this size. */
-int work_limits_check_store(const struct work *w, uint32_t chunk_sect, uint64_t store_sect,
-			    struct cm_errmsg *err);
+/* Check the memory for @new_count further snapshots, and for stores of this size in all. */
+int work_limits_check_store(const struct work *w, uint32_t new_count, uint32_t chunk_sect,
+			    uint64_t store_sect, struct cm_errmsg *err);
 /* Check the sub-LVs that edited metadata adds to the mirror. */
 int work_limits_check(const struct work *w, const struct mir *next, struct cm_errmsg *err);
 /*

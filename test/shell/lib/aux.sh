@@ -130,6 +130,13 @@ device_release() {
 	bg_wait "hold$1" 20 || [ $? = 143 ]
 }
 
+# memory_leave NODE KIB: it has only that much memory available, until its /mnt is unmounted.
+memory_leave() {
+	on "$1" "mount -t ramfs none /mnt &&
+		head -c \$(awk '/MemAvailable/ { print \$2 - $2 }' /proc/meminfo)K /dev/zero \
+			> /mnt/used"
+}
+
 # healing_pause NODES: their clvmd activates no mirror by itself, until healing_resume NODES.
 healing_pause() { on_each "$1" 'printf zzzzzzzz > /run/cmirror/heal-pause'; }
 healing_resume() { on_each "$1" rm -f /run/cmirror/heal-pause; }
