@@ -31,7 +31,7 @@ controllers_are_deleted() {
 }
 controllers_are_connected() {
 	san_start a
-	on_all nvme connect-all
+	san_paths_wait a 2
 	rule_apply
 }
 
