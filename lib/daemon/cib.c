@@ -9,12 +9,12 @@
 
 #include "base/assert.h"
 
-enum field { ID, TEMPLATE, CLASS, TYPE, VG, LV, ACCESS, MODE, PARTIAL, DEGRADED, FIELD_COUNT };
+enum field { ID, TEMPLATE, CLASS, TYPE, VG, LV, ACCESS, MODE, PARTIAL, MAJORITY, FIELD_COUNT };
 
 /* Attributes of the element up to TYPE, then parameters. */
 static const char *const field_names[FIELD_COUNT] = {
 	"id", "template", "class", "type", "vgname", "lvname", "vg_access_mode", "activation_mode",
-	"partial_activation", "degraded_activation",
+	"partial_activation", "majority_pvs",
 };
 
 struct resource {
@@ -70,7 +70,9 @@ static void resource_open(struct parser *parser, bool is_template, const char **
 
 static void pair_take(struct parser *parser, const char *name, const char *value)
 {
-	if (parser->in_properties && IS_AMONG(name, "stonith-enabled", "startup-fencing") &&
+	/* Pacemaker 3.0.2 has renamed stonith-enabled, and still accepts that name. */
+	if (parser->in_properties &&
+	    IS_AMONG(name, "fencing-enabled", "stonith-enabled", "startup-fencing") &&
 	    IS_AMONG(value, "false", "no", "n", "off", "0"))
 		parser->facts |= CIB_NO_STARTUP_FENCING;
 	for (enum field field = VG; parser->in_parameters && field < FIELD_COUNT; field++)
@@ -129,14 +131,20 @@ static void volume_report(const struct resource *resource, cib_volume_fn *fn, vo
 {
 	struct cib_volume volume = {
 		.is_exclusive = strcmp(resource->field[MODE], "shared") != 0,
-		.allows_missing_pv = is_true(resource->field[PARTIAL]) ||
-				     is_true(resource->field[DEGRADED]),
+		.has_partial_activation = is_true(resource->field[PARTIAL]),
+		.has_majority_pvs = is_true(resource->field[MAJORITY]),
 	};
 
 	memcpy(volume.id, resource->field[ID], sizeof(volume.id));
 	memcpy(volume.vg, resource->field[VG], sizeof(volume.vg));
 	memcpy(volume.lv, resource->field[LV], sizeof(volume.lv));
 	fn(ctx, &volume);
+}
+
+bool cib_volume_starts_degraded(const struct cib_volume *volume, const char *agent)
+{
+	return volume->has_partial_activation ||
+	       (volume->has_majority_pvs && agent && strstr(agent, "OCF_RESKEY_majority_pvs"));
 }
 
 unsigned int cib_parse(const char *xml, cib_volume_fn *fn, void *ctx)

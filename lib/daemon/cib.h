@@ -23,8 +23,14 @@ struct cib_volume {
 	char id[CIB_NAME_BYTES], vg[CIB_NAME_BYTES];
 	char lv[CIB_NAME_BYTES];	/* "" for the whole VG */
 	bool is_exclusive;
-	bool allows_missing_pv;
+	bool has_partial_activation, has_majority_pvs;
 };
+
+/*
+ * Returns whether the resource starts while a PV is missing. @agent is the script LVM-activate, or
+ * NULL: older ones ignore majority_pvs. degraded_activation lets none of them start.
+ */
+bool cib_volume_starts_degraded(const struct cib_volume *volume, const char *agent);
 
 typedef void cib_volume_fn(void *ctx, const struct cib_volume *volume);
 

@@ -15,6 +15,7 @@
 #endif
 #define PACEMAKER_HELPER	CM_HELPER_DIR "/pacemaker"
 #define PACEMAKER_CIB		"/var/lib/pacemaker/cib/cib.xml"
+#define PACEMAKER_LVM_AGENT	"/usr/lib/ocf/resource.d/heartbeat/LVM-activate"
 
 #define STANDBY_TEXT	"Pacemaker has not started lvmlockd"
 #define STANDBY_ADVICE	"end its standby, or start the cluster there; pcs status must list lvmlockd"

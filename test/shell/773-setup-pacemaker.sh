@@ -26,9 +26,11 @@ on 1 -i cibadmin -C -o resources -p <<-'END'
 	<primitive id="power" class="stonith" type="fence_rig"><instance_attributes id="args">
 	<nvpair id="hosts" name="pcmk_host_list" value="n1,n2"/></instance_attributes></primitive>
 END
-on 1 crm_attribute -n stonith-enabled -v false
-check_refusal 1 'stonith-enabled is off' cmirrorctl setup cluster.plan
-on 1 crm_attribute -n stonith-enabled -v true
+for property in stonith-enabled fencing-enabled; do
+	on 1 crm_attribute -n $property -v false
+	check_refusal 1 "$property is off" cmirrorctl setup cluster.plan
+	on 1 crm_attribute -n $property -D
+done
 
 echo "== [$SECONDS s] setup"
 before=$(theirs)

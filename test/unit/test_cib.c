@@ -22,13 +22,14 @@
 #define VOLUMES(text)		volumes_of(CIB(text))
 
 static char found[1024];
+static const char *agent;
 
 static void volume_note(void *ctx, const struct cib_volume *volume)
 {
 	(void)ctx;
 	(void)snprintf(found + strlen(found), sizeof(found) - strlen(found), "%s %s/%s%s%s;",
 		       volume->id, volume->vg, volume->lv, volume->is_exclusive ? " exclusive" : "",
-		       volume->allows_missing_pv ? " partial" : "");
+		       cib_volume_starts_degraded(volume, agent) ? " partial" : "");
 }
 
 static const char *volumes_of(const char *cib)
@@ -56,6 +57,10 @@ static void test_properties(void)
 {
 	IS_INT(FACTS(ELEMENT("cluster_property_set", PAIR("startup-fencing", "Off"))),
 	       CIB_NO_STARTUP_FENCING, "no startup fencing");
+	IS_INT(FACTS(ELEMENT("cluster_property_set", PAIR("stonith-enabled", "false"))),
+	       CIB_NO_STARTUP_FENCING, "no fencing");
+	IS_INT(FACTS(ELEMENT("cluster_property_set", PAIR("fencing-enabled", "false"))),
+	       CIB_NO_STARTUP_FENCING, "no fencing, by its newer name");
 	IS_INT(FACTS(ELEMENT("cluster_property_set", PAIR("stonith-enabled", "true"))
 		     VOLUME("a", PAIR("stonith-enabled", "false"))), 0, "only a property counts");
 }
@@ -78,10 +83,25 @@ static void test_volumes(void)
 		       "</primitive>"), "a one/ exclusive;b two/ exclusive;", "a template");
 }
 
+static void test_missing_pv(void)
+{
+	IS_STR(VOLUMES(VOLUME("a", LOCKD PAIR("majority_pvs", "true"))), "a / exclusive;",
+	       "majority_pvs without an agent");
+	agent = "ocf_is_true $OCF_RESKEY_partial_activation";
+	IS_STR(VOLUMES(VOLUME("a", LOCKD PAIR("majority_pvs", "true"))), "a / exclusive;",
+	       "with an agent that ignores it");
+	agent = "ocf_is_true $OCF_RESKEY_majority_pvs; ocf_is_true $OCF_RESKEY_degraded_activation";
+	IS_STR(VOLUMES(VOLUME("a", LOCKD PAIR("majority_pvs", "true"))), "a / exclusive partial;",
+	       "with one that knows it");
+	IS_STR(VOLUMES(VOLUME("a", LOCKD PAIR("degraded_activation", "true"))), "a / exclusive;",
+	       "degraded_activation does not suffice");
+}
+
 int main(void)
 {
 	test_locks();
 	test_properties();
 	test_volumes();
+	test_missing_pv();
 	return tap_done();
 }

@@ -60,16 +60,21 @@ static void agent_check(struct steps *steps, const struct layout_node *node)
 						      "\"fence %s:\"", node->name) });
 }
 
-/* sbd can fence with its watchdog alone, and then has no resource. */
+/*
+ * sbd can fence with its watchdog alone, and then has no resource. Pacemaker 3.0.2 has
+ * renamed both properties, and still accepts the old names.
+ */
 static void pacemaker_check(struct steps *steps)
 {
 	step_add(steps, (struct step){
 		.hosts = 1, .text = "find a fence device in Pacemaker",
-		.command = "case $(crm_attribute -q -G -n stonith-enabled -d true) in "
-			   "[fFnN0]* | [oO][fF]*) echo 'stonith-enabled is off' >&2; false ;; "
-			   "esac; cibadmin -Q --xpath '//primitive[@class=\"stonith\"] | "
-			   "//nvpair[@name=\"stonith-watchdog-timeout\" and @value!=\"0\" and "
-			   "@value!=\"0s\"]' > /dev/null 2>&1 || "
+		.command = "for name in stonith-enabled fencing-enabled; do "
+			   "case $(crm_attribute -q -G -n $name -d true) in [fFnN0]* | [oO][fF]*) "
+			   "echo \"$name is off\" >&2; exit 1 ;; esac; done; "
+			   "cibadmin -Q --xpath '//primitive[@class=\"stonith\"] | //nvpair["
+			   "(@name=\"stonith-watchdog-timeout\" or "
+			   "@name=\"fencing-watchdog-timeout\") and "
+			   "@value!=\"0\" and @value!=\"0s\"]' > /dev/null 2>&1 || "
 			   "{ echo 'none is configured' >&2; false; }",
 		.advice = "configure fencing with pcs or crm" });
 }

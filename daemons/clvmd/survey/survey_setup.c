@@ -240,11 +240,14 @@ static void corosync_settings_add(json_t *settings)
 
 static void resource_add(void *answer, const struct cib_volume *volume)
 {
+	char *agent = file_text(PACEMAKER_LVM_AGENT);
+
 	doc_set_add(doc_child(doc_child(answer, "resources"), volume->vg), volume->id);
-	if (!volume->allows_missing_pv)
+	if (!cib_volume_starts_degraded(volume, agent))
 		doc_append(doc_array(answer, "strict_resources"),
 			   json_pack("{ss ss ss}", "id", volume->id, "vg", volume->vg, "lv",
 				     volume->lv));
+	free(agent);
 }
 
 static int setup_check(const char *unused, json_t *answer)
