@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/sysmacros.h>
 
 #include "base/sysfs.h"
@@ -67,6 +68,31 @@ bool nvme_fails_fast(const char *fast_io_fail_tmo, const char *ctrl_loss_tmo)
 	return isdigit((unsigned char)*fast_io_fail_tmo) ||
 	       (isdigit((unsigned char)*ctrl_loss_tmo) &&
 		strtoul(ctrl_loss_tmo, NULL, 10) <= CTRL_LOSS_MAX_S);
+}
+
+/*
+ * A partition has the queue of its parent. The paths of native NVMe multipath are hidden disks of
+ * the subsystem's controllers.
+ */
+unsigned int command_timeout_s(const char *dir)
+{
+	uint64_t longest_ms = MAX(cm_sysfs_number("%s/queue/io_timeout", dir),
+				  cm_sysfs_number("%s/../queue/io_timeout", dir));
+	unsigned int longest_s = (unsigned int)howmany(longest_ms, 1000);
+	char pattern[PATH_MAX];
+	glob_t below;
+
+	(void)snprintf(pattern, sizeof(pattern),
+		       "%s/{slaves/*,{.,..}/device/nvme*/nvme*c*n*}", dir);
+	if (glob(pattern, GLOB_BRACE, NULL, &below))
+		return longest_s;
+	for (size_t i = 0; i < below.gl_pathc; i++) {
+		unsigned int path_s = command_timeout_s(below.gl_pathv[i]);
+
+		longest_s = MAX(longest_s, path_s);
+	}
+	globfree(&below);
+	return longest_s;
 }
 
 struct search {

@@ -19,6 +19,15 @@ typedef void nvme_controller_fn(void *ctx, const char *name, const char *fast_io
 void nvme_controllers_each(const char *dir, nvme_controller_fn *fn, void *ctx);
 bool nvme_fails_fast(const char *fast_io_fail_tmo, const char *ctrl_loss_tmo);
 
+/*
+ * After how many seconds the kernel aborts and repeats a command that got no answer, for the
+ * slowest path below the block device at @dir in sysfs. It is 0 if no driver there does so.
+ */
+unsigned int command_timeout_s(const char *dir);
+
+/* A deadline must be this much longer, for the abort and the retry. */
+#define DEADLINE_MARGIN_S 10U
+
 /* Would @dev hold its I/O for minutes or more? @has_timeout: clvmd has a no_path_timeout. */
 bool queueing_is_unlimited(dev_t dev, bool has_timeout, char **cache);
 

@@ -258,6 +258,8 @@ static const struct {
 	DOCTOR(MULTIPATH_QUEUES, "multipath-queues", WARNING, RISK),
 	DOCTOR(NVME_QUEUES, "nvme-queues", WARNING, RISK),
 	DOCTOR(NVME_GIVES_UP, "nvme-gives-up", WARNING, RISK),
+	DOCTOR(MULTIPATH_FAILS, "multipath-fails", WARNING, RISK),
+	DOCTOR(DEADLINE_SHORT, "deadline-short", WARNING, RISK),
 };
 
 const char *severity_word(enum severity severity)

@@ -95,6 +95,23 @@ node-1 node-2 node-3: enable cmirror-nvme"
 like 'for the subsystems of the plan' "$(grep '^ ' <<< "$said" | tr -d '\n')" \
 	'^[^?]*=="nqn.a.1", [^?]*fast_io_fail_tmo."?="20", ATTR.ctrl_loss_tmo.="-1"$'
 
+changes '.luns[1].command_timeout = if $n == 3 then 60 else 30 end' agent ''
+like 'the deadline outlasts the command timeout' "$steps" ' --io-deadline 70 --fence-after 140$'
+changes '.luns[4].command_timeout = 60' agent ''
+like 'but only that of a LUN in the plan' "$steps" ' --io-deadline 30 --fence-after 60$'
+
+changes 'member(3) | .luns[0, 4].multipaths = set(["36001 405"])' agent ''
+is "the plan's multipath maps wait through a failover" "$(xargs <<< "$said")" \
+	"node-1 node-2 node-3: create /etc/multipath/conf.d/cmirror.conf + multipaths { + multipath \
+{ + wwid 36001 405 + no_path_retry queue + } + }"
+others='.luns[].obeys_no_path_timeout = true | .luns[2].content = "data" |
+	.luns[3] += { content: "pv", detail: "other" }'
+changes "$others" agent ''
+like 'setup names the other LUNs whose queueing it shortens' "$(xargs <<< "$said")" \
+	'node-2: I/O to /dev/mapper/hb1, /dev/mapper/hb2 will fail after 20 s'
+changes "member(3) | $others" agent ''
+is 'but only once' "$said" 'Nothing to change: the cluster matches the plan.'
+
 four='s/node-3$/& node-4/; $a fence node-4: ip=bmc4'
 changes 'if $n < 4 then member(3) else with_vg end' agent "$four"
 ok 'a new node' diff -u "$data/node.changes" - <<< "$said"

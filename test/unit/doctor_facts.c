@@ -71,8 +71,9 @@ const char *const doctor_well[SOURCE_COUNT] = {
 		"LVM2_VG_MISSING_PV_COUNT=0\n"
 		"  LVM2_VG_NAME=own LVM2_VG_LOCK_TYPE= LVM2_VG_LOCK_ARGS= "
 		"LVM2_VG_MISSING_PV_COUNT=1\n",
-	[SOURCE_PVS] = "  LVM2_VG_NAME=vg LVM2_PV_NAME=/dev/a\n"
-		"  LVM2_VG_NAME=vg LVM2_PV_NAME=/dev/b\n"
+	[SOURCE_PVS] = "  LVM2_VG_NAME=vg LVM2_PV_NAME=/dev/a LVM2_PV_MAJOR=8 LVM2_PV_MINOR=0 "
+		"LVM2_VG_LOCK_TYPE=dlm LVM2_VG_TAGS=east,cmirror_io_deadline=40\n"
+		"  LVM2_VG_NAME=vg LVM2_PV_NAME=/dev/b LVM2_PV_MAJOR=8 LVM2_PV_MINOR=16\n"
 		"  LVM2_VG_NAME=own LVM2_PV_NAME=[unknown]\n",
 	[SOURCE_ALARMS] = "",
 	[SOURCE_LEGS] = "mirror=vg/data\ndegraded=\n",
@@ -80,7 +81,10 @@ const char *const doctor_well[SOURCE_COUNT] = {
 	[SOURCE_HEARTBEAT] = "",
 	[SOURCE_DLM_PORTS] = "",
 	[SOURCE_QUEUEING] = "map=east\nretry=12 chk\n\nmap=west\nretry=7 sec\n\n"
-		"controller=nvme1\nfast_io_fail_tmo=0\nctrl_loss_tmo=off\n\nkernel_timeout=0\n",
+		"controller=nvme1\nfast_io_fail_tmo=0\nctrl_loss_tmo=off\n\nkernel_timeout=0\n"
+		"\ndisk=8:0\ncommand_timeout=0\nfails_at_once=0\n"
+		"\ndisk=8:16\nfails_at_once=0\ncommand_timeout=30\n"
+		"\ndisk=8:32\nfails_at_once=1\ncommand_timeout=180\n",
 	[SOURCE_WITNESS] = "",
 	[SOURCE_SNAPSHOTS] = "",
 	[SOURCE_HALF_MADE] = "",

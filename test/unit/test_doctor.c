@@ -726,6 +726,17 @@ static void test_queueing(void)
 	finds("?queueing", "ctrl_loss_tmo is set on nvme1:");
 	EDIT(QUEUEING, "loss_tmo=off", "loss_tmo=600");
 	finds("?queueing", "ctrl_loss_tmo is set on nvme1:");
+	EDIT(PVS, "deadline=40", "deadline=30");
+	finds("?queueing", "the deadline of vg is 30 s, but the kernel repeats a lost command");
+	EDIT(QUEUEING, "command_timeout=30", "command_timeout=60");
+	finds("?queueing", "cmirrorctl policy vg --io-deadline 70");
+	EDIT(PVS, "deadline=40", "deadline=0");
+	finds("", "lacks a time limit");
+	EDIT(PVS, "deadline=40", "deadline=5");
+	EDIT(QUEUEING, "command_timeout=30", "command_timeout=0");
+	finds("", "lacks a time limit");
+	EDIT(QUEUEING, "8:16\nfails_at_once=0", "8:16\nfails_at_once=1");
+	finds("?queueing", "multipath does not queue I/O on /dev/b:");
 }
 
 static void prints(unsigned int columns, const char *words, const char *name)

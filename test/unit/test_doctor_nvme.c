@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* The doctor finds the controllers of NVMe namespaces in a tree that is laid out like sysfs. */
+/* The controllers of NVMe namespaces, and command timeouts, in a tree like sysfs. */
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/device/queueing.h"
 #include "test/lib/tap.h"
 #include "tools/doctor/doctor_queueing.h"
 
@@ -36,6 +37,18 @@ static const struct entry {
 	{ .path = "nvme1/nvme1n3/holders/dm-0" },
 	{ .path = "nvme1/nvme1n3/holders/dm-0/dm" },
 	{ "nvme1/nvme1n3/holders/dm-0/dm/uuid", .text = "mpath-eui.1\n" },
+	{ .path = "nvme2/nvme1c2n1" },
+	{ .path = "nvme2/nvme1c2n1/queue" },
+	{ "nvme2/nvme1c2n1/queue/io_timeout", .text = "45000\n" },
+	{ .path = "subsystem/nvme1n1/nvme1n1p1" },
+	{ .path = "sda" },
+	{ .path = "sda/sda1" },
+	{ .path = "sda/queue" },
+	{ "sda/queue/io_timeout", .text = "30500\n" },
+	{ .path = "dm-1" },
+	{ .path = "dm-1/slaves" },
+	{ "dm-1/slaves/nvme0n1", .link = "../../nvme0/nvme0n1" },
+	{ "dm-1/slaves/sda1", .link = "../../sda/sda1" },
 };
 
 static bool entry_create(const struct entry *entry)
@@ -71,6 +84,11 @@ int main(void)
 	finds("PCIe", "nvme0/nvme0n1", "");
 	finds("a single path", "nvme1/nvme1n2", NVME1);
 	finds("a path of dm-multipath", "nvme1/nvme1n3", "");
+	IS_U64(command_timeout_s("sda"), 31, "the command timeout of a disk");
+	IS_U64(command_timeout_s("dm-1"), 31, "of the slowest partition below a map");
+	IS_U64(command_timeout_s("subsystem/nvme1n1"), 45, "of native multipath");
+	IS_U64(command_timeout_s("subsystem/nvme1n1/nvme1n1p1"), 45, "of its partition");
+	IS_U64(command_timeout_s("nvme0/nvme0n1"), 0, "of a driver without one");
 	for (size_t i = CM_ARRAY_COUNT(tree); i--;)
 		CM_ASSERT(!remove(tree[i].path));
 	CM_ASSERT(!rmdir(dir));

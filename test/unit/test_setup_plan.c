@@ -118,17 +118,20 @@ static void test_timeouts(void)
 	bool is_ordered = true;
 
 	reading(SITES QUORUM "luns west: /dev/b\n" BEAT);
-	t = timeouts_derive(&plan);
+	t = timeouts_derive(&plan, 30);
 	IS_STR(text_printf("%u %u %u %u", t.no_path_s, t.deadline_s, t.fence_after_s,
-			   2 * t.heartbeat_threshold), "20 30 60 112", "the manual's defaults");
+			   2 * t.heartbeat_threshold), "20 40 80 112", "the manual's defaults");
+	IS_U64(timeouts_derive(&plan, 0).deadline_s, 30, "without a command timeout");
+	IS_U64(timeouts_derive(&plan, 180).deadline_s, 190, "with a long one");
+	IS_U64(timeouts_derive(&plan, 86400).deadline_s, 610, "with an absurd one");
 	plan.quorum_device.name = NULL;
-	IS_U64(2 * timeouts_derive(&plan).heartbeat_threshold, 68, "without a quorum device");
+	IS_U64(2 * timeouts_derive(&plan, 30).heartbeat_threshold, 68, "without a quorum device");
 	plan.quorum_device.name = "q";
 	for (plan.token_s = 3; plan.token_s <= 120; plan.token_s++)
 		for (plan.failover_s = 5; plan.failover_s <= 600; plan.failover_s++) {
 			unsigned int dead_ms;
 
-			t = timeouts_derive(&plan);
+			t = timeouts_derive(&plan, 30);
 			dead_ms = 2000 * t.heartbeat_threshold;
 			is_ordered &= plan.failover_s <= t.no_path_s &&
 				t.no_path_s < t.deadline_s &&

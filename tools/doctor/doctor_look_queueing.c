@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/dev_number.h"
+#include "base/sysfs.h"
 #include "lib/device/block_stack.h"
 #include "lib/device/dmdev.h"
 #include "lib/device/multipath.h"
@@ -61,6 +63,33 @@ static void namespaces_print(struct survey *survey)
 	globfree(&found);
 }
 
+/* A map without a path may have stopped queueing only for now. */
+static void map_note(void *fails_at_once, const struct multipath_map *map)
+{
+	*(bool *)fails_at_once |= map->state.has_path && !map->state.queues;
+}
+
+static void disks_print(FILE *out)
+{
+	glob_t found;
+
+	if (glob("/sys/class/block/*", 0, NULL, &found))
+		return;
+	for (char **dir = found.gl_pathv; *dir; dir++) {
+		char number[24], uuid[8], *end;
+		bool fails_at_once = false;
+
+		(void)cm_sysfs_line(uuid, sizeof(uuid), "%s/dm/uuid", *dir);
+		if (!strncmp(uuid, "LVM-", 4) ||
+		    !cm_sysfs_line(number, sizeof(number), "%s/dev", *dir))
+			continue;
+		multipath_each_at(cm_dev_parse(number, &end), map_note, &fails_at_once);
+		fprintf(out, "\ndisk=%s\ncommand_timeout=%u\nfails_at_once=%d\n", number,
+			command_timeout_s(*dir), fails_at_once);
+	}
+	globfree(&found);
+}
+
 int look_queueing(FILE *out)
 {
 	struct survey survey = { .out = out };
@@ -71,6 +100,7 @@ int look_queueing(FILE *out)
 	namespaces_print(&survey);
 	fprintf(out, "kernel_timeout=%s\n",
 		look_text(timeout, sizeof(timeout), MULTIPATH_TIMEOUT_FILE));
+	disks_print(out);
 	device_filter_free(survey.filter);
 	free(survey.retries);
 	return 0;

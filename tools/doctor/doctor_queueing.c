@@ -2,8 +2,12 @@
 #include "tools/doctor/doctor_queueing.h"
 
 #include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 
 #include "lib/device/queueing.h"
+#include "lib/mirror/vg_policy.h"
 
 static bool is_number(const struct object *object, const char *key)
 {
@@ -67,10 +71,68 @@ static void controllers_judge(struct judge *j)
 			    "for later connections", slow.text);
 	if (mortal.count)
 		judge_raise(j, FINDING_NVME_GIVES_UP,
-			    "ctrl_loss_tmo is set on %s: after a longer outage, the node would not "
-			    "reconnect to the array, and its legs would stay failed\nwrite -1 to "
+			    "ctrl_loss_tmo is set on %s: after a longer outage, the kernel would "
+			    "delete the controllers, and with them the devices\nwrite -1 to "
 			    "/sys/class/nvme/NAME/ctrl_loss_tmo, and add a udev rule for later "
 			    "connections; keep fast_io_fail_tmo set", mortal.text);
+}
+
+static const struct object *disk_of(const struct judge *j, const struct object *pv)
+{
+	char number[32];
+
+	(void)snprintf(number, sizeof(number), "%s:%s", object_get(pv, "LVM2_PV_MAJOR"),
+		       object_get(pv, "LVM2_PV_MINOR"));
+	return fact_find(j->facts, SOURCE_QUEUEING, "disk", number);
+}
+
+static unsigned int deadline_of(const struct object *pv)
+{
+	char *tags = strdup(object_get(pv, "LVM2_VG_TAGS"));
+	struct vg_policy policy = { 0 };
+
+	for (char *rest = tags; rest;)
+		vg_policy_add_tag(&policy, strsep(&rest, ","));
+	free(tags);
+	return policy.io_deadline_s;
+}
+
+/* Warns of each limit that fails a leg for a fault which the storage would have survived. */
+static void patience_judge(struct judge *j, const struct object *first_pv)
+{
+	const char *vg = object_get(first_pv, "LVM2_VG_NAME");
+	unsigned int deadline_s = deadline_of(first_pv), timeout_s = 0;
+	struct names hasty = { .count = 0 };
+
+	FACT_EACH(pv, j->facts, SOURCE_PVS, "LVM2_VG_NAME") {
+		const struct object *disk = disk_of(j, pv);
+
+		if (!disk || strcmp(object_get(pv, "LVM2_VG_NAME"), vg) != 0)
+			continue;
+		timeout_s = MAX(timeout_s, (unsigned int)object_number(disk, "command_timeout"));
+		if (object_number(disk, "fails_at_once"))
+			names_add(&hasty, object_get(pv, "LVM2_PV_NAME"));
+	}
+	if (hasty.count)
+		judge_raise_for(j, FINDING_MULTIPATH_FAILS, vg,
+				"multipath does not queue I/O on %s: a controller failover can "
+				"fail its legs\nset no_path_retry to queue in multipath.conf, and "
+				"no_path_timeout in cmirror.conf", hasty.text);
+	if (deadline_s && timeout_s && deadline_s < timeout_s + DEADLINE_MARGIN_S)
+		judge_raise_for(j, FINDING_DEADLINE_SHORT, vg,
+				"the deadline of %s is %u s, but the kernel repeats a lost command "
+				"only after %u s: one lost frame can fail a leg\n"
+				"cmirrorctl policy %s --io-deadline %u", vg, deadline_s, timeout_s,
+				vg, timeout_s + DEADLINE_MARGIN_S);
+}
+
+static void shared_vgs_judge(struct judge *j)
+{
+	FACT_EACH(pv, j->facts, SOURCE_PVS, "LVM2_VG_NAME")
+		if (!strcmp(object_get(pv, "LVM2_VG_LOCK_TYPE"), "dlm") &&
+		    pv == fact_find(j->facts, SOURCE_PVS, "LVM2_VG_NAME",
+				    object_get(pv, "LVM2_VG_NAME")))
+			patience_judge(j, pv);
 }
 
 void check_queueing(struct judge *j)
@@ -79,5 +141,6 @@ void check_queueing(struct judge *j)
 		return;
 	maps_judge(j);
 	controllers_judge(j);
+	shared_vgs_judge(j);
 	judge_ok(j, "no multipath or NVMe device lacks a time limit");
 }

@@ -11,6 +11,10 @@
  *	map=NAME retry			a multipath map that queues, with multipathd's %Q if known
  *	controller=NAME fast_io_fail_tmo ctrl_loss_tmo	NVMe over Fabrics, for each namespace
  *	kernel_timeout			queue_if_no_path_timeout_secs of dm-multipath
+ *
+ * and for every block device:
+ *
+ *	disk=MAJOR:MINOR command_timeout fails_at_once	the last: on multipath that does not queue
  */
 int look_queueing(FILE *out);
 /* The controllers of the namespace with the sysfs directory @dir. */

@@ -53,7 +53,7 @@ static void files_add(json_t *facts)
 {
 	static const char *const paths[] = {
 		COROSYNC_CONF, DLM_CONF, LVM_CONF, O2CB_CLUSTER_CONF, O2CB_DEFAULTS, DLMD_DEFAULTS,
-		WATCHDOG_LOAD, NVME_RULES, FSTAB, (CM_CONF_FILE),
+		WATCHDOG_LOAD, NVME_RULES, MULTIPATH_CONF, FSTAB, (CM_CONF_FILE),
 	};
 	char *mounts = file_text("/proc/mounts");
 

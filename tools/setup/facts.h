@@ -40,6 +40,7 @@
 #define DLMD_DEFAULTS	"/etc/default/cmirror-dlmd"
 #define WATCHDOG_LOAD	"/etc/modules-load.d/cmirror-watchdog.conf"
 #define NVME_RULES	"/etc/udev/rules.d/90-cmirror-nvme.rules"
+#define MULTIPATH_CONF	"/etc/multipath/conf.d/cmirror.conf"
 #define FSTAB		"/etc/fstab"
 /* Exists from a change of cmirror.conf until the daemons have restarted. */
 #define RESTART_FLAG	CM_RUN_DIR "/setup-restart"
@@ -57,6 +58,9 @@ json_t *facts_collect(const json_t *request);
  *	detail		the VG of a pv, the ID of a region, or the map that holds a path
  *	tags, free_mib	of a PV
  *	is_filtered	LVM would ignore it
+ *	command_timeout	the seconds after which the kernel repeats a lost command, or 0
+ *	multipaths	the set of the WWIDs by which multipathd knows the maps at or below it
+ *	obeys_no_path_timeout	it is a multipath map that queues, and that clvmd may make fail
  */
 json_t *facts_luns(const json_t *request, const json_t *pvs);
 

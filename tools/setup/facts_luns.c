@@ -14,8 +14,11 @@
 #include "base/dev_number.h"
 #include "base/sysfs.h"
 #include "lib/device/array_id.h"
+#include "lib/device/block_stack.h"
 #include "lib/device/device_filter.h"
 #include "lib/device/lun_id.h"
+#include "lib/device/multipath.h"
+#include "lib/device/queueing.h"
 #include "lib/format/heartbeat.h"
 #include "lib/store/blank.h"
 #include "tools/setup/facts.h"
@@ -97,6 +100,21 @@ static const char *content_of(json_t *lun, const char *dir, const json_t *pv, bo
 	return disk_content(lun, cm_sysfs_number("%s/size", dir) * 512, pv, reads_ends);
 }
 
+static void multipath_add(void *lun, const struct multipath_map *map)
+{
+	doc_set_add(doc_child(lun, "multipaths"),
+		    attribute(map->dir, "dm/uuid") + strlen("mpath-"));
+}
+
+static bool obeys_no_path_timeout(const char *dir, const struct device_filter *filter)
+{
+	struct multipath_state state;
+
+	return multipath_is_map(dir) && multipath_read(attribute(dir, "dm/name"), &state) &&
+	       state.queues && filter && block_stack_is_scanned(dir, filter) &&
+	       !block_stack_has_system(dir);
+}
+
 static void lun_add(json_t *luns, const char *dir)
 {
 	const char *number = attribute(dir, "dev"), *map = attribute(dir, "dm/name");
@@ -117,6 +135,8 @@ static void lun_add(json_t *luns, const char *dir)
 	doc_set_add(doc_child(lun, "names"), name);
 	doc_set_number(lun, "size_mib", cm_sysfs_number("%s/size", dir) * 512 / MIB);
 	doc_set_text(lun, "ids", array_ids_at(dir).text);
+	doc_set_number(lun, "command_timeout", command_timeout_s(dir));
+	multipath_each_at(cm_dev_parse(number, &end), multipath_add, lun);
 	if (lun_id_read(cm_dev_parse(number, &end), &id) && id.wwid)
 		doc_printf(lun, "wwid", "%016" PRIx64, id.wwid);
 }
@@ -165,6 +185,8 @@ json_t *facts_luns(const json_t *request, const json_t *pvs)
 			doc_set_text(lun, "content", content_of(lun, dir, pv, reads_ends));
 		doc_set(lun, "is_filtered",
 			json_boolean(!device_filter_accepts(filter, doc_text(lun, "device"))));
+		doc_set(lun, "obeys_no_path_timeout",
+			json_boolean(obeys_no_path_timeout(dir, filter)));
 	}
 	device_filter_free(filter);
 	return doc_sorted(luns);

@@ -298,12 +298,12 @@ void layout_make(const struct plan *plan, const struct survey *survey, struct la
 {
 	struct cm_errmsg err;
 
-	*layout = (struct layout){ .plan = plan, .survey = survey, .node_count = plan->node_count,
-				   .timeouts = timeouts_derive(plan) };
+	*layout = (struct layout){ .plan = plan, .survey = survey, .node_count = plan->node_count };
 	for (unsigned int i = 0; i < plan->node_count; i++)
 		layout->node[i] = (struct layout_node){
 			.plan = &plan->node[i], .name = plan->node[i].name,
 			.facts = survey->node[i] };
+	layout->timeouts = timeouts_derive(plan, layout_command_timeout_s(layout));
 	reference_choose(layout);
 	EACH_OF(node, layout, node)
 		node_address_find(layout, node);
@@ -314,4 +314,6 @@ void layout_make(const struct plan *plan, const struct survey *survey, struct la
 	    !layout_cluster_conf(layout, &err))
 		layout_refuse(layout, "%s", err.text);
 	layout_luns_find(layout);
+	if (!layout->problems)
+		layout_queueing_check(layout);
 }

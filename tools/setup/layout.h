@@ -61,5 +61,7 @@ void layout_requirements_check(struct layout *layout);
 /* Does Pacemaker start dlm_controld and lvmlockd? */
 bool layout_has_lock_resources(const struct layout *layout);
 void layout_luns_find(struct layout *layout);
+unsigned int layout_command_timeout_s(const struct layout *layout);
+void layout_queueing_check(struct layout *layout);
 
 #endif

@@ -107,6 +107,24 @@ static const char *nvme_rules_of(const struct layout *layout, const struct layou
 	return text;
 }
 
+/*
+ * Many arrays' defaults fail the I/O as soon as a failover leaves no path. With this file, only
+ * no_path_timeout ends the wait. Returns NULL if no PV of the plan is on multipath.
+ */
+static const char *multipath_conf_of(const struct layout *layout, const struct layout_node *node)
+{
+	const char *maps = NULL;
+
+	EACH_OF(lun, layout, lun) {
+		if (lun->plan->is_heartbeat)
+			continue;
+		DOC_EACH_MEMBER(wwid, doc_get(lun->on[node - layout->node], "multipaths"))
+			text_add(&maps, "\tmultipath {\n\t\twwid \"%s\"\n"
+				 "\t\tno_path_retry queue\n\t}\n", doc_string(wwid));
+	}
+	return maps ? text_printf("multipaths {\n%s}\n", maps) : NULL;
+}
+
 static const char *dlmd_defaults_of(const struct layout *layout, const struct layout_node *node)
 {
 	const char *text = facts_file(node->facts, DLMD_DEFAULTS), *devices = NULL;
@@ -175,6 +193,9 @@ void steps_add_config(struct steps *steps)
 	EACH_OF(node, layout, node)
 		if (*steps_nvme_subsystems(layout, node))
 			step_add_file(steps, node, NVME_RULES, nvme_rules_of(layout, node));
+	EACH_OF(node, layout, node)
+		if (multipath_conf_of(layout, node))
+			step_add_file(steps, node, MULTIPATH_CONF, multipath_conf_of(layout, node));
 	if (layout->plan->fencing == FENCING_PACEMAKER)
 		return;
 	if (layout->plan->fencing == FENCING_HEARTBEAT)

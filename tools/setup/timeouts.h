@@ -11,6 +11,7 @@ struct timeouts {
 	unsigned int heartbeat_threshold;		/* the dead time, in beats */
 };
 
-struct timeouts timeouts_derive(const struct plan *plan);
+/* @command_s is the kernel's longest command timeout for the LUNs of the plan. */
+struct timeouts timeouts_derive(const struct plan *plan, unsigned int command_s);
 
 #endif
