@@ -67,6 +67,7 @@ struct guard_device {
 	unsigned long used_cost;		/* of the requests that are not freed yet */
 	unsigned long submitted_at;
 	u32 abandoned;
+	u32 plug_count;				/* callers that will wake the worker */
 	bool wants_probe;
 };
 

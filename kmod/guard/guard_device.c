@@ -109,7 +109,7 @@ static bool device_unlist(struct guard_device *device)
 		return false;
 	spin_lock_irq(&device->lock);
 	device->wants_probe = false;
-	is_idle = !device->used_cost;
+	is_idle = !device->used_cost && !device->plug_count;
 	spin_unlock_irq(&device->lock);
 	if (is_idle)
 		list_del(&device->list);

@@ -17,6 +17,11 @@
 #define TURN_COST	SZ_256K	/* keeps a caller's batch together, so that it can be merged */
 #define LENGTHY_MAX	16
 
+struct guard_plug {
+	struct blk_plug_cb cb;
+	bool is_counted;
+};
+
 void guard_queue_init(struct guard_queue *queue)
 {
 	INIT_LIST_HEAD(&queue->flows);
@@ -27,6 +32,40 @@ void guard_queue_init(struct guard_queue *queue)
 static bool is_near_turn(const struct guard_flow *flow, unsigned long place)
 {
 	return (long)(place - READ_ONCE(flow->taken_cost)) < FLOW_COST;
+}
+
+/* The worker may have taken the bios already, so only the count keeps the device until here. */
+static void plug_end(struct blk_plug_cb *cb, bool from_schedule)
+{
+	struct guard_device *device = cb->data;
+	unsigned long flags;
+
+	kfree(container_of(cb, struct guard_plug, cb));
+	spin_lock_irqsave(&device->lock, flags);
+	if (guard_queue_peek(&device->queue))
+		queue_work(device->wq, &device->submit_work);
+	device->plug_count--;
+	spin_unlock_irqrestore(&device->lock, flags);
+}
+
+/*
+ * A worker that started at the first bio of a caller's batch would send the bios one by one. So it
+ * starts at the end of the caller's plug, or once the flow has enough for a turn.
+ */
+static void worker_wake(struct guard_device *device, const struct guard_flow *flow)
+{
+	struct blk_plug_cb *cb = NULL;
+	struct guard_plug *plug;
+
+	if (flow->queued_cost - flow->taken_cost < TURN_COST)
+		cb = blk_check_plugged(plug_end, device, sizeof(*plug));
+	if (!cb) {
+		queue_work(device->wq, &device->submit_work);
+		return;
+	}
+	plug = container_of(cb, struct guard_plug, cb);
+	device->plug_count += !plug->is_counted;
+	plug->is_counted = true;
 }
 
 void guard_enqueue(struct guard *guard, struct guard_stripe *stripe, struct bio *bio)
@@ -50,7 +89,7 @@ void guard_enqueue(struct guard *guard, struct guard_stripe *stripe, struct bio 
 			list_add_tail(&flow->list, &device->queue.flows);
 		flow->queued_cost += guard_cost_of(guard_data_bytes(bio));
 		bio_list_add(&flow->bios, bio);
-		queue_work(device->wq, &device->submit_work);
+		worker_wake(device, flow);
 	}
 	spin_unlock_irq(&device->lock);
 	if (status)
