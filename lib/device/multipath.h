@@ -8,6 +8,9 @@
 
 #include "lib/device/device_id.h"
 
+/* It has a file for each map whose queueing clvmd has turned off. */
+#define NO_PATH_DIR	CM_RUN_DIR "/no-path"
+
 struct multipath_state {
 	bool has_path;
 	bool queues;	/* queue_if_no_path */

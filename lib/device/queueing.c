@@ -70,29 +70,39 @@ bool nvme_fails_fast(const char *fast_io_fail_tmo, const char *ctrl_loss_tmo)
 		strtoul(ctrl_loss_tmo, NULL, 10) <= CTRL_LOSS_MAX_S);
 }
 
+/* Returns the largest result of @fn for the directories that match @pattern in @dir. */
+static unsigned int longest_of(const char *dir, const char *pattern,
+			       unsigned int (*fn)(const char *dir))
+{
+	unsigned int longest_s = 0;
+	char path[PATH_MAX];
+	glob_t found;
+
+	(void)snprintf(path, sizeof(path), "%s/%s", dir, pattern);
+	if (glob(path, GLOB_BRACE, NULL, &found))
+		return 0;
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		unsigned int each_s = fn(found.gl_pathv[i]);
+
+		longest_s = MAX(longest_s, each_s);
+	}
+	globfree(&found);
+	return longest_s;
+}
+
+static unsigned int queue_timeout_s(const char *dir)
+{
+	return (unsigned int)howmany(cm_sysfs_number("%s/io_timeout", dir), 1000);
+}
+
 /*
  * A partition has the queue of its parent. The paths of native NVMe multipath are hidden disks of
  * the subsystem's controllers.
  */
 unsigned int command_timeout_s(const char *dir)
 {
-	uint64_t longest_ms = MAX(cm_sysfs_number("%s/queue/io_timeout", dir),
-				  cm_sysfs_number("%s/../queue/io_timeout", dir));
-	unsigned int longest_s = (unsigned int)howmany(longest_ms, 1000);
-	char pattern[PATH_MAX];
-	glob_t below;
-
-	(void)snprintf(pattern, sizeof(pattern),
-		       "%s/{slaves/*,{.,..}/device/nvme*/nvme*c*n*}", dir);
-	if (glob(pattern, GLOB_BRACE, NULL, &below))
-		return longest_s;
-	for (size_t i = 0; i < below.gl_pathc; i++) {
-		unsigned int path_s = command_timeout_s(below.gl_pathv[i]);
-
-		longest_s = MAX(longest_s, path_s);
-	}
-	globfree(&below);
-	return longest_s;
+	return longest_of(dir, "{.,..}/{.,device/nvme*/nvme*c*n*}/queue", queue_timeout_s) ?:
+	       longest_of(dir, "slaves/*", command_timeout_s);
 }
 
 struct search {

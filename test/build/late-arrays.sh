@@ -84,6 +84,9 @@ world_new
 record a a1 && record a a2 && login a a1
 unit_start iscsi-login
 ok 'a portal that is out of reach is tried again' is_tried_again a2
+echo FREE > sys/iscsi_session/sessiona1/state
+is_tried_again a2
+ok 'also while the other path has an outage' is_tried_again a2
 logout a1
 ok 'but not after a logout from its target' soon unit_has_ended
 like 'which is logged' "$(< unit.log)" '^a was logged out'
@@ -141,6 +144,9 @@ echo connecting > sys/nvme/b1/state
 pauses_pass 10
 rm -r sys/nvme/b1
 ok 'a controller that the kernel gives up is tried again' is_tried_again traddr=b1
+echo 'b-other b1' > up/b1
+is_tried_again traddr=b1
+ok 'also while the array offers only another subsystem' is_tried_again traddr=b1
 mv offer up/b1
 ok 'until it is back' soon is_connected b1
 ok 'which connects no other array' test ! -e sys/nvme/a1

@@ -91,7 +91,7 @@ nvme='member(3) | .luns[0].ids = "nvme:nqn.a_1 address:10.0.1.1 " | .luns[1].ids
 changes "$nvme" agent ''
 is 'NVMe over Fabrics gets a limit, and late connections' "$steps" \
 	"node-1 node-2 node-3: create /etc/udev/rules.d/90-cmirror-nvme.rules
-node-1 node-2 node-3: enable cmirror-nvme"
+node-1 node-2 node-3: enable --now cmirror-nvme"
 like 'for the subsystems of the plan' "$(grep '^ ' <<< "$said" | tr -d '\n')" \
 	'^[^?]*=="nqn.a.1", [^?]*fast_io_fail_tmo."?="20", ATTR.ctrl_loss_tmo.="-1"$'
 
@@ -102,8 +102,8 @@ like 'but only that of a LUN in the plan' "$steps" ' --io-deadline 30 --fence-af
 
 changes 'member(3) | .luns[0, 4].multipaths = set(["36001 405"])' agent ''
 is "the plan's multipath maps wait through a failover" "$(xargs <<< "$said")" \
-	"node-1 node-2 node-3: create /etc/multipath/conf.d/cmirror.conf + multipaths { + multipath \
-{ + wwid 36001 405 + no_path_retry queue + } + }"
+	"node-1 node-2 node-3: create /etc/multipath/conf.d/cmirror-vg.conf + multipaths { \
++ multipath { + wwid 36001 405 + no_path_retry queue + } + }"
 others='.luns[].obeys_no_path_timeout = true | .luns[2].content = "data" |
 	.luns[3] += { content: "pv", detail: "other" }'
 changes "$others" agent ''

@@ -730,6 +730,8 @@ static void test_queueing(void)
 	finds("?queueing", "the deadline of vg is 30 s, but the kernel repeats a lost command");
 	EDIT(QUEUEING, "command_timeout=30", "command_timeout=60");
 	finds("?queueing", "cmirrorctl policy vg --io-deadline 70");
+	EDIT(PVS, "deadline=40", "deadline=30,cmirror_fence_after=60");
+	finds("?queueing", "--io-deadline 40 --fence-after 80");
 	EDIT(PVS, "deadline=40", "deadline=0");
 	finds("", "lacks a time limit");
 	EDIT(PVS, "deadline=40", "deadline=5");

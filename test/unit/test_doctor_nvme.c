@@ -37,6 +37,7 @@ static const struct entry {
 	{ .path = "nvme1/nvme1n3/holders/dm-0" },
 	{ .path = "nvme1/nvme1n3/holders/dm-0/dm" },
 	{ "nvme1/nvme1n3/holders/dm-0/dm/uuid", .text = "mpath-eui.1\n" },
+	{ "nvme2/device", .link = ".." },
 	{ .path = "nvme2/nvme1c2n1" },
 	{ .path = "nvme2/nvme1c2n1/queue" },
 	{ "nvme2/nvme1c2n1/queue/io_timeout", .text = "45000\n" },

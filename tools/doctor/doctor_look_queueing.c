@@ -2,9 +2,11 @@
 #include <glob.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/dev_number.h"
 #include "base/sysfs.h"
+#include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
 #include "lib/device/dmdev.h"
 #include "lib/device/multipath.h"
@@ -63,10 +65,13 @@ static void namespaces_print(struct survey *survey)
 	globfree(&found);
 }
 
-/* A map without a path may have stopped queueing only for now. */
+/* multipathd or clvmd may have stopped the queueing only for an outage. */
 static void map_note(void *fails_at_once, const struct multipath_map *map)
 {
-	*(bool *)fails_at_once |= map->state.has_path && !map->state.queues;
+	char marker[sizeof(NO_PATH_DIR) + DMDEV_NAME_BYTES];
+
+	(void)snprintf(marker, sizeof(marker), NO_PATH_DIR "/%s", map->name);
+	*(bool *)fails_at_once |= map->state.has_path && !map->state.queues && access(marker, F_OK);
 }
 
 static void disks_print(FILE *out)

@@ -86,7 +86,7 @@ static const struct object *disk_of(const struct judge *j, const struct object *
 	return fact_find(j->facts, SOURCE_QUEUEING, "disk", number);
 }
 
-static unsigned int deadline_of(const struct object *pv)
+static struct vg_policy policy_of(const struct object *pv)
 {
 	char *tags = strdup(object_get(pv, "LVM2_VG_TAGS"));
 	struct vg_policy policy = { 0 };
@@ -94,14 +94,33 @@ static unsigned int deadline_of(const struct object *pv)
 	for (char *rest = tags; rest;)
 		vg_policy_add_tag(&policy, strsep(&rest, ","));
 	free(tags);
-	return policy.io_deadline_s;
+	return policy;
+}
+
+static void deadline_judge(struct judge *j, const char *vg, struct vg_policy policy,
+			   unsigned int timeout_s)
+{
+	unsigned int wanted_s = timeout_s + DEADLINE_MARGIN_S;
+	char fence_option[32] = "";
+
+	if (!policy.io_deadline_s || policy.io_deadline_s >= wanted_s)
+		return;
+	/* As in setup, a node is given up only after both of its legs could have been. */
+	if (policy.fence_after_s && policy.fence_after_s < 2 * wanted_s)
+		(void)snprintf(fence_option, sizeof(fence_option), " --fence-after %u",
+			       2 * wanted_s);
+	judge_raise_for(j, FINDING_DEADLINE_SHORT, vg,
+			"the deadline of %s is %u s, but the kernel repeats a lost command only "
+			"after %u s: one lost frame can fail a leg\n"
+			"cmirrorctl policy %s --io-deadline %u%s", vg, policy.io_deadline_s,
+			timeout_s, vg, wanted_s, fence_option);
 }
 
 /* Warns of each limit that fails a leg for a fault which the storage would have survived. */
 static void patience_judge(struct judge *j, const struct object *first_pv)
 {
 	const char *vg = object_get(first_pv, "LVM2_VG_NAME");
-	unsigned int deadline_s = deadline_of(first_pv), timeout_s = 0;
+	unsigned int timeout_s = 0;
 	struct names hasty = { .count = 0 };
 
 	FACT_EACH(pv, j->facts, SOURCE_PVS, "LVM2_VG_NAME") {
@@ -118,12 +137,8 @@ static void patience_judge(struct judge *j, const struct object *first_pv)
 				"multipath does not queue I/O on %s: a controller failover can "
 				"fail its legs\nset no_path_retry to queue in multipath.conf, and "
 				"no_path_timeout in cmirror.conf", hasty.text);
-	if (deadline_s && timeout_s && deadline_s < timeout_s + DEADLINE_MARGIN_S)
-		judge_raise_for(j, FINDING_DEADLINE_SHORT, vg,
-				"the deadline of %s is %u s, but the kernel repeats a lost command "
-				"only after %u s: one lost frame can fail a leg\n"
-				"cmirrorctl policy %s --io-deadline %u", vg, deadline_s, timeout_s,
-				vg, timeout_s + DEADLINE_MARGIN_S);
+	if (timeout_s)
+		deadline_judge(j, vg, policy_of(first_pv), timeout_s);
 }
 
 static void shared_vgs_judge(struct judge *j)

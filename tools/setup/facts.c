@@ -49,11 +49,16 @@ static const char *line_of(const char *path)
 	return text_printf("%s", line);
 }
 
-static void files_add(json_t *facts)
+const char *facts_multipath_path(const char *vg)
 {
-	static const char *const paths[] = {
+	return text_printf(MULTIPATH_CONFS "%s.conf", vg);
+}
+
+static void files_add(json_t *facts, const char *vg)
+{
+	const char *const paths[] = {
 		COROSYNC_CONF, DLM_CONF, LVM_CONF, O2CB_CLUSTER_CONF, O2CB_DEFAULTS, DLMD_DEFAULTS,
-		WATCHDOG_LOAD, NVME_RULES, MULTIPATH_CONF, FSTAB, (CM_CONF_FILE),
+		WATCHDOG_LOAD, NVME_RULES, FSTAB, (CM_CONF_FILE), facts_multipath_path(vg),
 	};
 	char *mounts = file_text("/proc/mounts");
 
@@ -298,7 +303,7 @@ json_t *facts_collect(const json_t *request)
 	doc_set(facts, "has_systemd", json_boolean(!access("/run/systemd/system", F_OK)));
 	doc_set(facts, "pacemaker_owns_locks", json_boolean(pacemaker_owns_locks()));
 	doc_set(facts, "needs_restart", json_boolean(!access(RESTART_FLAG, F_OK)));
-	files_add(facts);
+	files_add(facts, doc_text(request, "vg"));
 	network_add(facts, doc_get(request, "names"));
 	lockspaces_add(facts);
 	watchdog_add(facts, doc_text(request, "watchdog"));

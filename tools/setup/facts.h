@@ -40,7 +40,7 @@
 #define DLMD_DEFAULTS	"/etc/default/cmirror-dlmd"
 #define WATCHDOG_LOAD	"/etc/modules-load.d/cmirror-watchdog.conf"
 #define NVME_RULES	"/etc/udev/rules.d/90-cmirror-nvme.rules"
-#define MULTIPATH_CONF	"/etc/multipath/conf.d/cmirror.conf"
+#define MULTIPATH_CONFS	"/etc/multipath/conf.d/cmirror-"	/* then the VG, and ".conf" */
 #define FSTAB		"/etc/fstab"
 /* Exists from a change of cmirror.conf until the daemons have restarted. */
 #define RESTART_FLAG	CM_RUN_DIR "/setup-restart"
@@ -63,6 +63,9 @@ json_t *facts_collect(const json_t *request);
  *	obeys_no_path_timeout	it is a multipath map that queues, and that clvmd may make fail
  */
 json_t *facts_luns(const json_t *request, const json_t *pvs);
+
+/* Each VG has its own file, so that two plans do not undo each other. */
+const char *facts_multipath_path(const char *vg);
 
 /* For the answer. A file that is absent is NULL. */
 const char *facts_file(const json_t *facts, const char *path);

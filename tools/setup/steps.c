@@ -83,7 +83,7 @@ void step_add_file(struct steps *steps, const struct layout_node *node, const ch
 	if (!strcmp(path, NVME_RULES))
 		command = text_printf("%s; udevadm control --reload; "
 				      "udevadm trigger --settle --subsystem-match=nvme", command);
-	if (!strcmp(path, MULTIPATH_CONF))
+	if (text_starts(path, MULTIPATH_CONFS))
 		command = text_printf("%s; multipathd reconfigure", command);
 	step_add(steps, (struct step){
 		.hosts = host_of(steps->layout, node), .command = command, .input = text,

@@ -195,7 +195,8 @@ void steps_add_config(struct steps *steps)
 			step_add_file(steps, node, NVME_RULES, nvme_rules_of(layout, node));
 	EACH_OF(node, layout, node)
 		if (multipath_conf_of(layout, node))
-			step_add_file(steps, node, MULTIPATH_CONF, multipath_conf_of(layout, node));
+			step_add_file(steps, node, facts_multipath_path(layout->plan->vg),
+				      multipath_conf_of(layout, node));
 	if (layout->plan->fencing == FENCING_PACEMAKER)
 		return;
 	if (layout->plan->fencing == FENCING_HEARTBEAT)

@@ -136,7 +136,7 @@ static void daemons_restart(struct steps *steps)
 					   "clvmd --await-quorum; rm " RESTART_FLAG });
 }
 
-/* It acts only in later boots. */
+/* The unit for iSCSI acts only in later boots, but that for NVMe also watches the controllers. */
 static void late_storage_enable(struct steps *steps)
 {
 	const struct layout *layout = steps->layout;
@@ -152,7 +152,7 @@ static void late_storage_enable(struct steps *steps)
 	systemctl_add(steps, with_iscsi & hosts_with(layout, "cmirror-iscsi", "enabled", false),
 		      "enable", "cmirror-iscsi");
 	systemctl_add(steps, with_nvme & hosts_with(layout, "cmirror-nvme", "enabled", false),
-		      "enable", "cmirror-nvme");
+		      "enable --now", "cmirror-nvme");
 }
 
 void steps_add_starts(struct steps *steps)

@@ -9,8 +9,6 @@
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/paths.h"
 
-/* Has a file for each multipath map whose queueing clvmd has turned off. */
-#define NO_PATH_DIR	CM_RUN_DIR "/no-path"
 /* With more logs, polls visit only what has changed, and the backstops take longer. */
 #define FEW_LOGS	64U
 
