@@ -143,7 +143,7 @@ static int overflow(const struct model_lv *store, const char *reason, struct cm_
 {
 	const struct store_usage *usage = &store->store.usage;
 
-	work_say("log snapshot %s/%s is not extended: %s", store->vg->name, store->listing.name,
+	work_say("log snapshot %s/%s is not extended: %s", store->vg->name, store->store.name,
 		 reason);
 	if (store->store.local_ms) {
 		local_store_open_reserve(store->dm_uuid);

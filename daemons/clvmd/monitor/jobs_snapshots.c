@@ -132,10 +132,10 @@ static void unmount_report(const void *ctx, const char *point, int result)
 
 	if (result)
 		work_say("log cannot unmount invalid snapshot %s/%s from %s: %s", lv->vg->name,
-			 lv->listing.name, point, cm_strerror(result));
+			 lv->store.name, point, cm_strerror(result));
 	else
 		work_say("log unmounted invalid snapshot %s/%s from %s", lv->vg->name,
-			 lv->listing.name, point);
+			 lv->store.name, point);
 }
 
 int job_unmount(struct job_run *run)

@@ -240,6 +240,7 @@ static void on_store(void *ctx, const struct csnapd_status *status)
 			   .used_sect = status->used_chunks * store->chunk_sect,
 			   .is_full = status->is_full },
 	};
+	memcpy(lv->store.name, store->lv, sizeof(lv->store.name));
 	(void)snprintf(lv->store.origin, sizeof(lv->store.origin), "%.*s%s", (int)RECORD_VG_ID_LEN,
 		       dm_uuid, store->origin_uuid);
 }
@@ -259,6 +260,7 @@ static void on_local_store(void *ctx, struct local_store *store)
 		lv->store = (struct lv_store){ .seen_ms = observer->now_ms };
 	lv->store.local_ms = observer->now_ms;
 	lv->store.is_held = store->is_held;
+	memcpy(lv->store.name, store->lv, sizeof(lv->store.name));
 	(void)snprintf(lv->store.origin, sizeof(lv->store.origin), "%.68s", store->origin_uuid);
 	if (!store->is_held)
 		return;

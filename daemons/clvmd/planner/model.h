@@ -166,6 +166,7 @@ struct model_lv {
 	} log;
 	struct lv_store {
 		uint64_t seen_ms;	/* 0 = it is not an attached snapshot */
+		char name[CVW_NAME_BYTES];	/* the listing may still have its temporary one */
 		char origin[CVW_DM_UUID_BYTES];
 		bool is_served_here, is_invalid, is_unreadable;
 		uint64_t local_ms;	/* when it was last seen with dm-snapshot, or 0 */
