@@ -21,8 +21,9 @@ on 2 lvremove -qq -y vg/lin
 cluster_up
 
 mirror data 16M -an
-on 2 'vgchange -q -q --lock-stop vg
-	kill $(pgrep -x lvmlockd); until ! pgrep -x lvmlockd > /dev/null; do sleep 0.1; done'
+on 2 vgchange -q -q --lock-stop vg
+# It ignores the signal until it has left the global lockspace too.
+wait_for 30 "the end of lvmlockd" fails on 2 pkill -x lvmlockd
 cure='lvmlockd is not running: start it.*pcs status'
 check_refusal 1 "n2: $cure" lvcreate -y -m1 -L 16M -n x vg
 check_refusal 1 "n2: $cure" lvchange -asy vg/data
