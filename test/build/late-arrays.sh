@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # scripts/units/iscsi-login and nvme-connect, with a fake sysfs and with tools that print no
 # messages: they reach an array that comes up late, and undo nothing that an administrator has done.
+# shellcheck disable=SC2317 # ok and soon call these functions
 set -u
 : "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}"
 . "$CM_TOP_SRCDIR/test/lib/tap.sh"

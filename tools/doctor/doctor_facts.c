@@ -109,8 +109,9 @@ static const struct source_def sources[SOURCE_COUNT] = {
 				      "activation", "devices"), "=", "use_lvmlockd" },
 	[SOURCE_LVM_VERSION] = { PROGRAM(LVM_PATH, "version"), ":", "LVM version" },
 	[SOURCE_VGS] = { LVM_REPORT("vgs", "-o", "vg_name,vg_lock_type,vg_lock_args"), NULL, NULL },
-	[SOURCE_PVS] = { LVM_REPORT("pvs", "-o", "vg_name,pv_name,pv_major,pv_minor,vg_lock_type,"
-				    "vg_tags"), NULL, NULL },
+	[SOURCE_PVS] = { LVM_REPORT("pvs", "-o",
+				    "vg_name,pv_name,pv_major,pv_minor,vg_lock_type,vg_tags"),
+			 NULL, NULL },
 	[SOURCE_HALF_MADE] = { LVM_REPORT("lvs", "-o", "lv_full_name", "--select",
 					  "lv_tags={" MIR_TAG_NEW "}"), NULL, NULL },
 	[SOURCE_MODULE] = { PROGRAM("modinfo", "dm-log-cmirror"), ":", "version" },
