@@ -37,7 +37,7 @@ is 'a path names a script' "$(./run -n "$PWD"/202-*)" "$(./run -n '2?2' | sed -n
 ok 'the scripts of cmirror-test exist' \
 	xargs ./run -n < <(sed '/^#/d' ../../debian/cmirror-tests.scripts)
 # The budget of scripts/check --full. Lower it when you can; a new script must displace another.
-full_minutes=208
+full_minutes=110
 minutes=$(python3 lib/plan.py full-minutes 2>&1)
 ok "a full run takes $minutes processor minutes" test "$minutes" -le $full_minutes
 is 'consecutive seeds reach every script that is not left to a release' \
