@@ -194,6 +194,12 @@ static const char kept_active_without_first[] =
 	CHANGE "cut 1 1\n" DO("pin 1") IS("pinned 1", "refused: no witness")
 	DO("pin 1 1") LAYOUT(2, 1) STATES("failed current, missed 16");
 
+/* Node 2 starts the log while the suspended node 1 is cut off, and stops after they have met. */
+static const char ran_in_partition[] =
+	IN_SYNC(core) START_2 ACTIVATE(1) DO("suspect 1 1") SUSPEND(1)
+	DO("view 2 1 noquorum") DO("view 3 2") ACTIVATE(2) DO("view 4 1 2") SUSPEND(2) DO("dtr 2")
+	DO("pin 1") STATES("current syncing, missed 16");
+
 /* The mirror may have run on B since node 1 saw it fail. */
 static const char was_inactive[] =
 	IN_SYNC(core) START_2 TARGET(1) TARGET(2) FAILS(2)
@@ -288,6 +294,7 @@ static void starts(void)
 	trace_play("and the marks", forced_marked_leg);
 	trace_play("current legs stay current through an online change", kept_active);
 	trace_play("which survives the first leg, with the witnesses", kept_active_without_first);
+	trace_play("the states end if another node has run the log meanwhile", ran_in_partition);
 	trace_play("a node that was inactive needs them for an old failure too", was_inactive);
 	trace_play("a table starts only when its node's witness is stored", joiner_witnesses);
 	trace_play("the first member waits for a node with unknown tables", unreplayed_table);
