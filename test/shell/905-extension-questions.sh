@@ -21,6 +21,7 @@ question() {
 	bg "$1" question "exec 0<> /tmp/input; $2"
 	wait_for 30 "the question of $2" grep -q 'y/n' "$said"
 }
+line_create() { on 2 lvcreate -qq -y -m0 -aey -L2M -n line vg; }
 lv_list() { on 1 lvs -o name,size,segtype vg; }
 answer() { on "$1" "echo $2 > /tmp/input"; }
 snapshot_fill() {
@@ -135,11 +136,12 @@ part_patient() {
 	answer 2 y
 	bg_wait question
 	fails on 1 lvs vg/line
+	line_create
 }
 
 extension_begin
 on 1 'vgchange -qq -s 1M vg && lvcreate -qq -y -m1 -L8M -n data vg'
-on 2 lvcreate -qq -y -m0 -aey -L2M -n line vg
+line_create
 word_fill data none 8	# an earlier script may have left "old" in these extents
 word_fill data old 2
 parts=$(sample_rows 4 server pipe terminal stopped plain forwarded test other_lock activation tag \
@@ -148,4 +150,5 @@ for part in ${CM_PARTS:-$parts}; do
 	echo "== $part, after $SECONDS s"
 	"part_$part"
 done
+on 2 lvremove -qq -y vg/line
 extension_end

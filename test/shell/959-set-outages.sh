@@ -18,9 +18,9 @@ echo '== limits, and the list'
 on 1 'for lv in disk{1..16}; do lvcreate -qq -L4M -n $lv vg || exit; done'
 refused 1 'at most 16' lvcreate -s -L4M vg/disk{1..17}
 refused 1 'would lock .* of memory' lvcreate -s -L4M vg/disk{1..16}
-memory_leave 2 150000
+memory_leave 1 150000
 refused 1 'too many LVs.*memory' lvcreate -s -L4M vg/disk{1..16}
-on 2 umount /mnt
+on 1 umount /mnt
 on 1 lvcreate -qq -s -L4M -n big vg/disk{1..3}
 listed_as() {
 	on 1 cmirrorctl snapshot-sets vg |
