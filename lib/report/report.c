@@ -17,6 +17,7 @@
 #include "lib/report/snapshots.h"
 
 #define AGAIN_MS	100
+#define CHANGE_WAIT_S	5	/* an online change suspends a mirror for less */
 #define SNAPSHOTS_WAIT_S 2
 
 /* After each resume cmirrord looks for the table anew, and of a suspended one it knows no name. */
@@ -106,6 +107,26 @@ void report_free(struct report *report)
 	memset(report, 0, sizeof(*report));
 }
 
+/*
+ * clvmd changes or reloads a mirror by itself, so a request can meet that at any time. The log is
+ * then suspended, and for a moment closed.
+ */
+static int ask_past_change(const struct report_ask *ask, const char *request, struct reply *reply,
+			   struct cm_errmsg *err)
+{
+	uint64_t end_ms = cm_clock_ms() + (uint64_t)MIN(ask->timeout_s, CHANGE_WAIT_S) * 1000;
+	int r = reply_ask(reply, ask->socket, request, ask->timeout_s, err);
+
+	if (r != -EAGAIN)
+		return r;
+	while ((r == -EAGAIN || r == -ENOENT) && cm_clock_ms() + AGAIN_MS < end_ms) {
+		reply_free(reply);
+		(void)poll(NULL, 0, AGAIN_MS);
+		r = reply_ask(reply, ask->socket, request, ask->timeout_s, err);
+	}
+	return r;
+}
+
 /* Until it holds: a view may overtake the message, and then it is void. */
 static int throttle(const struct report_ask *ask, const char *uuid, const char *key, uint64_t value,
 		    struct cm_errmsg *err)
@@ -122,7 +143,7 @@ static int throttle(const struct report_ask *ask, const char *uuid, const char *
 		return -EINVAL;
 	}
 	do {
-		r = reply_ask(&reply, ask->socket, request, ask->timeout_s, err);
+		r = ask_past_change(ask, request, &reply, err);
 		holds = !r && reply.count && object_number(reply.object, "holds");
 		reply_free(&reply);
 		if (r || holds)

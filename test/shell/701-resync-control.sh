@@ -87,10 +87,12 @@ ctl_wait 2 '[.health, .legs[].state] | join(" ")' 'cut-off current syncing'
 bg_runs read || die "the read was not held"
 part_is 2 data_mimage_0 "$table"
 bg_wait read 30
-# clvmd gives it a new table now, and while it is suspended for that cmirrorctl is refused.
 ctl_wait 2 '[.health, .legs[].health] | join(" ")' 'paused ok ok' 90
 
-ctl_says 2 0 'not limited' resync rate unlimited vg/data
+# A command waits for the end of a short suspend, such as that of an online change.
+on 2 'dmsetup suspend --noflush vg-data || exit
+	{ sleep 1; dmsetup resume vg-data; } &
+	cmirrorctl resync rate unlimited vg/data && wait $!' | has 'not limited'
 ctl_says 2 0 'not paused' resync resume vg/data
 for n in 1 2 3; do ctl_wait $n .health in-sync 120; done
 events="node-lost2 node-lost3 resync-started resync-finished leg-changed[123]"
