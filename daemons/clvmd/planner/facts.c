@@ -101,6 +101,7 @@ static void store_read(struct lv_store *store, struct lv_store status, uint64_t 
 	status.is_held = store->is_held;
 	status.held_for_ms = store->held_for_ms;
 	status.held_ms = store->held_ms;
+	memcpy(status.name, store->name, sizeof(status.name));
 	memcpy(status.origin, store->origin, sizeof(status.origin));
 	*store = status;
 }
