@@ -299,12 +299,15 @@ static bool is_suspend_near(bool comes_back)
 	return true;
 }
 
-/* A status asks for the count, and then for the text. */
-static bool is_status_near(void)
+/*
+ * A status asks for the count, and then for the text. A whole resync can come between the two,
+ * because kmirrord and cmirrord run before the process that asks.
+ */
+static bool is_status_ahead(void)
 {
 	uint32_t at;
 
-	for (at = sr.at; at < sr.rec.count && at < sr.at + AHEAD; at++)
+	for (at = sr.at; at < sr.rec.count; at++)
 		if (!sr.rec.entry[at].is_answer && sr.rec.entry[at].req.type == KABI_STATUS_INFO)
 			return true;
 	return false;
@@ -326,7 +329,7 @@ static bool op_begin(enum op op, const struct kabi_req *req)
 	case OP_REMOVE:
 		return is_suspend_near(false) && sim_ctl_deactivate(nd);
 	default:
-		return req->type == KABI_GET_SYNC_COUNT && is_status_near() &&
+		return req->type == KABI_GET_SYNC_COUNT && is_status_ahead() &&
 		       sim_ctl_status(nd);
 	}
 }
