@@ -45,7 +45,8 @@ struct coro_group {
 	uint64_t cpg_handle;		/* 0 = not connected yet */
 	bool has_asked_join;
 	struct clv clv;
-	uint64_t changed_ms;		/* last sign that a pending view may yet come */
+	uint32_t failed_rounds;		/* of proposals, since the last sign of progress */
+	bool has_refused;		/* a proposal, since the last clv_retry() */
 	uint64_t retry_ms;		/* next clv_retry() */
 	uint64_t send_blocked_ms;	/* no send before; 0 = go on */
 	uint32_t send_quota;		/* messages that may be sent until the next dispatch */

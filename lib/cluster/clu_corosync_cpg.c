@@ -24,7 +24,7 @@
 
 #define RETRY_MS	10u	/* after TRY_AGAIN */
 #define PROPOSE_MS	1000u	/* a view that does not come is proposed by everybody */
-#define STUCK_MS	30000u	/* then corosync's lists differ between nodes for good */
+#define ROUNDS_MAX	30u	/* then corosync's lists differ between nodes for good */
 #define EVENTS_MAX	128u	/* per dispatch, so that other work is not starved */
 #define SENDS_MAX	64u	/* from one dispatch to the next */
 
@@ -88,9 +88,8 @@ static cs_error_t join(struct coro_group *group)
 	if (r == CS_ERR_EXIST)
 		r = is_primary(group) ? CS_OK : CS_ERR_TRY_AGAIN;
 	group->has_asked_join = r == CS_OK;
-	group->changed_ms = cm_clock_ms();
 	if (r != CS_OK)
-		group->send_blocked_ms = group->changed_ms + RETRY_MS;
+		group->send_blocked_ms = cm_clock_ms() + RETRY_MS;
 	return r;
 }
 
@@ -155,9 +154,9 @@ void coro_cpg_dispatch(struct coro_group *group)
 		if (is_failed(group, r))
 			return;
 	}
-	/* What is waited for may be behind what is not read yet, or not sent. */
-	if (i == EVENTS_MAX || clv_is_due(&group->clv))
-		group->changed_ms = cm_clock_ms();
+	/* What is waited for may be behind what is not read yet. */
+	if (i == EVENTS_MAX)
+		group->failed_rounds = 0;
 	check_pending(group);
 }
 
@@ -191,6 +190,14 @@ static uint32_t addrs(const struct cpg_address *from, size_t count, struct clv_a
 	return (uint32_t)count;
 }
 
+static void agreement_restart(struct coro_group *group)
+{
+	group->failed_rounds = 0;
+	group->has_refused = false;
+	group->retry_ms = cm_clock_ms() + PROPOSE_MS;
+	coro_update(group->coro);
+}
+
 static void on_confchg(cpg_handle_t handle, const struct cpg_name *name,
 		       const struct cpg_address *members, size_t member_count,
 		       const struct cpg_address *left, size_t left_count,
@@ -210,9 +217,7 @@ static void on_confchg(cpg_handle_t handle, const struct cpg_name *name,
 	lc = addrs(left, left_count, l);
 	jc = addrs(joined, joined_count, j);
 	clv_confchg(&group->clv, m, mc, l, lc, j, jc);
-	group->changed_ms = cm_clock_ms();
-	group->retry_ms = group->changed_ms + PROPOSE_MS;
-	coro_update(group->coro);
+	agreement_restart(group);
 }
 
 static void on_totem(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t node_count,
@@ -229,9 +234,7 @@ static void on_totem(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t node
 	if (clv_loses_node(&group->clv, nodes, node_count))
 		coro_lock_node_left(group->coro);
 	clv_totem(&group->clv, (struct clv_ring){ ring.nodeid, ring.seq }, nodes, node_count);
-	group->changed_ms = cm_clock_ms();
-	group->retry_ms = group->changed_ms + PROPOSE_MS;
-	coro_update(group->coro);
+	agreement_restart(group);
 }
 
 static void on_deliver(cpg_handle_t handle, const struct cpg_name *name, uint32_t nodeid,
@@ -264,6 +267,7 @@ static void delivered(struct coro_group *group, struct clv_addr from,
 
 	switch (clv_deliver(&group->clv, from, prop, views, &count)) {
 	case CLV_IGNORED:
+		group->has_refused = true;
 		break;
 	case CLV_DISPLACED:
 		coro_lost(group->coro, "another process of this node is in the group %s",
@@ -280,23 +284,26 @@ static void delivered(struct coro_group *group, struct clv_addr from,
 /*
  * A view that does not come. Agreement fails only when corosync's own lists of the group differ
  * between nodes, and stay so; better to say so and end than to wait for ever.
+ *
+ * A round counts only if a proposal has arrived in it. When another node dies, corosync delivers
+ * nothing until its token and consensus timeouts have passed, and those can be minutes.
  */
 static void check_pending(struct coro_group *group)
 {
 	uint64_t now = cm_clock_ms();
 
-	if (!clv_is_pending(&group->clv) || group->coro->is_lost)
+	if (!clv_is_pending(&group->clv) || group->coro->is_lost || now < group->retry_ms)
 		return;
+	group->failed_rounds += group->has_refused;
+	group->has_refused = false;
 	/* Our former process may have our place, and end only when a dead node has been fenced. */
 	if (!group->base.view.nr && group->coro->dlm && clu_dlm_is_blocked(group->coro->dlm))
-		group->changed_ms = now;
-	if (now >= group->retry_ms) {
-		group->retry_ms = now + PROPOSE_MS;
-		clv_retry(&group->clv);
-	}
-	if (now >= group->changed_ms + STUCK_MS)
-		coro_lost(group->coro, "the group %s did not agree on its membership within %u s",
-			  group->base.name, STUCK_MS / 1000);
+		group->failed_rounds = 0;
+	group->retry_ms = now + PROPOSE_MS;
+	clv_retry(&group->clv);
+	if (group->failed_rounds >= ROUNDS_MAX)
+		coro_lost(group->coro, "the group %s did not agree on its membership in %u rounds",
+			  group->base.name, ROUNDS_MAX);
 }
 
 /* ---- sending ---- */

@@ -15,10 +15,18 @@
 #include <corosync/cpg.h>
 #include <corosync/quorum.h>
 
+#include "base/clock.h"
 #include "test/lib/tap.h"
 
 #define NODE	1u
 #define RING	5u
+
+static uint64_t now_ms = 1000;
+
+uint64_t cm_clock_ms(void)
+{
+	return now_ms;
+}
 
 /* ---- corosync ---- */
 
@@ -29,7 +37,9 @@ static struct {
 	quorum_model_v1_data_t quorum;
 	bool has_joined, has_told_quorum, has_told_ring, has_told_group;
 	cs_error_t mcast, dispatch;	/* what they return from now on */
-	uint32_t mcasts;
+	uint32_t mcasts, ring_changes;
+	bool is_ring_down;		/* messages are accepted, and do not come back */
+	uint32_t other_sender;		/* not 0: they come back from this node */
 	char msg[8][256];
 	size_t msg_bytes[8];
 	uint32_t msg_first, msg_count;
@@ -89,7 +99,7 @@ cs_error_t cpg_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee,
 	(void)guarantee;
 	(void)count;
 	coro.mcasts++;
-	if (coro.mcast != CS_OK)
+	if (coro.mcast != CS_OK || coro.is_ring_down)
 		return coro.mcast;
 	CM_ASSERT(coro.msg_count < 8 && iov->iov_len <= sizeof(coro.msg[0]));
 	memcpy(coro.msg[at], iov->iov_base, iov->iov_len);
@@ -103,6 +113,7 @@ cs_error_t cpg_dispatch(cpg_handle_t handle, cs_dispatch_flags_t how)
 {
 	const struct cpg_address us = { .nodeid = NODE, .pid = (uint32_t)getpid() };
 	const struct cpg_name group = { .length = 1, .value = "t" };
+	const struct cpg_ring_id ring = { NODE, RING + coro.ring_changes };
 	const uint32_t node = NODE;
 	uint32_t at = coro.msg_first;
 
@@ -111,15 +122,15 @@ cs_error_t cpg_dispatch(cpg_handle_t handle, cs_dispatch_flags_t how)
 		return coro.dispatch;
 	if (!coro.has_told_ring) {
 		coro.has_told_ring = true;
-		coro.cpg.cpg_totem_confchg_fn(handle, (struct cpg_ring_id){ NODE, RING }, 1, &node);
+		coro.cpg.cpg_totem_confchg_fn(handle, ring, 1, &node);
 	} else if (coro.has_joined && !coro.has_told_group) {
 		coro.has_told_group = true;
 		coro.cpg.cpg_confchg_fn(handle, &group, &us, 1, NULL, 0, &us, 1);
 	} else if (coro.msg_count) {
 		coro.msg_first = (at + 1) % 8;
 		coro.msg_count--;
-		coro.cpg.cpg_deliver_fn(handle, &group, NODE, us.pid, coro.msg[at],
-					coro.msg_bytes[at]);
+		coro.cpg.cpg_deliver_fn(handle, &group, coro.other_sender ?: NODE, us.pid,
+					coro.msg[at], coro.msg_bytes[at]);
 	} else {
 		return CS_ERR_TRY_AGAIN;
 	}
@@ -362,11 +373,55 @@ static void test_dispatch_fails(void)
 	clu_destroy(clu);
 }
 
+static void ring_change(void)
+{
+	coro.ring_changes++;
+	coro.has_told_ring = false;
+}
+
+static void seconds_pass(uint32_t count)
+{
+	while (count--) {
+		now_ms += 1000;
+		clu_dispatch(clu);
+		clu_dispatch(clu);
+	}
+}
+
+/* A node that dies just after a change stops the ring for the token and consensus timeouts. */
+static void test_ring_down_in_change(void)
+{
+	connect_anew();
+	coro.is_ring_down = true;
+	ring_change();
+	seconds_pass(300);
+	OK(!strstr(seen, "lost"), "a group waits for as long as corosync delivers nothing");
+	coro.is_ring_down = false;
+	seen[0] = '\0';
+	seconds_pass(2);
+	OK(strstr(seen, "view") && !strstr(seen, "lost"), "and then agrees");
+	clu_destroy(clu);
+}
+
+static void test_no_agreement(void)
+{
+	connect_anew();
+	coro.other_sender = NODE + 1;
+	ring_change();
+	seconds_pass(25);
+	OK(!strstr(seen, "lost"), "proposals that nobody accepts are repeated");
+	seconds_pass(10);
+	OK(strstr(seen, "lost the group t did not agree"), "but not for ever");
+	clu_destroy(clu);
+}
+
 int main(void)
 {
 	test_well();
 	test_send_fails();
 	test_send_in_message_fails();
 	test_dispatch_fails();
+	test_ring_down_in_change();
+	test_no_agreement();
 	return tap_done();
 }
