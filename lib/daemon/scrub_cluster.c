@@ -110,10 +110,13 @@ int scrub_exchange(const char *dm_uuid, struct scrub_record *record, struct cm_e
 	return !r && scrub_record_merge(&sent, record) ? record_send(dm_uuid, record, err) : r;
 }
 
-int scrub_mirror_await(const char *name, struct scrub_mirror *mirror, struct cm_errmsg *err)
+int scrub_mirror_await(const char *name, const char *dm_uuid, struct scrub_mirror *mirror,
+		       struct cm_errmsg *err)
 {
 	for (uint32_t i = 0; i < NAME_TRIES; i++) {
-		if (scrub_mirror_find(name, mirror))
+		/* The list has no suffixes for layers. */
+		if (scrub_mirror_find(name, mirror) &&
+		    (!dm_uuid || !strncmp(dm_uuid, mirror->dm_uuid, strlen(mirror->dm_uuid))))
 			return 0;
 		(void)poll(NULL, 0, RETRY_MS);
 	}

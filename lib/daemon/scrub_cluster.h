@@ -17,8 +17,11 @@ int scrub_ask(const char *text, scrub_reply_fn *fn, void *ctx, struct cm_errmsg 
 int scrub_exchange(const char *dm_uuid, struct scrub_record *record,
 		   struct cm_errmsg *err) CM_MUST_CHECK;
 
-/* As scrub_mirror_find(), but waits some seconds for clvmd to notice a new mirror. */
-int scrub_mirror_await(const char *name, struct scrub_mirror *mirror,
+/*
+ * As scrub_mirror_find(), but waits some seconds for clvmd to notice a new mirror. Until then the
+ * name may still stand for an LV that had it before, which a @dm_uuid other than NULL rules out.
+ */
+int scrub_mirror_await(const char *name, const char *dm_uuid, struct scrub_mirror *mirror,
 		       struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* Queues or cancels a scrub for a user. -EBUSY: a check would replace a repair. */

@@ -49,6 +49,15 @@ resyncs_by_name a b
 on 1 lvchange -an vg/data
 resyncs_by_name b a
 
+echo '== a scrub is for the mirror that has the name now'
+on 1 lvcreate -qq -y -m1 -L8M -n other vg $pv/c $pv/d
+for round in 1 2 3; do
+	on 1 'lvrename -qq vg/data swap && lvrename -qq vg/other data && lvrename -qq vg/swap other'
+	ctl_says 2 0 'clean' scrub start --wait vg/data
+	scrub_is 2 data '.result == "clean"' || check_say "in round $round"
+done
+on 1 lvremove -qq -y vg/other
+
 echo '== each of three legs is wrong in another sector of one block'
 on 1 lvremove -qq -y vg/data
 data_create a b c

@@ -294,7 +294,8 @@ static int snapshots_tag(const struct check *check, struct cm_errmsg *err)
 	if (!differs || !dm_name[real_layer_top_len(dm_name)] ||
 	    !scrub_mirror_find(check->mirror->name, &mirror))
 		return 0;
-	return scrub_suspects_send(mirror.name, mirror.dm_uuid, SCRUB_SUSPECTS_TAG, err);
+	return source_identify(check->mirror->name, &mirror, err) ?:
+	       scrub_suspects_send(mirror.name, mirror.dm_uuid, SCRUB_SUSPECTS_TAG, err);
 }
 
 /* A store's legs are equal only where it is in use. */

@@ -18,6 +18,8 @@ struct visit {
 	const struct call *call;
 	/* Returns an exit code, or a negative code with @err. */
 	int (*fn)(struct visit *visit, const struct scrub_mirror *mirror, struct cm_errmsg *err);
+	/* Only a start does, since a status and a cancellation must work without the disks. */
+	bool reads_metadata;
 	json_t *mirrors;	/* for --json */
 	int code;
 };
@@ -47,7 +49,9 @@ static int mirrors_visit(struct visit *visit)
 	for (char **name = visit->call->names; *name; name++) {
 		struct scrub_mirror mirror;
 		struct cm_errmsg err;
-		int r = scrub_mirror_await(name_as_lv(*name).text, &mirror, &err);
+		int r = visit->reads_metadata ?
+			source_identify(*name, &mirror, &err) :
+			scrub_mirror_await(name_as_lv(*name).text, NULL, &mirror, &err);
 
 		if (r)
 			result_note(visit, *name, r, &err);
@@ -199,7 +203,8 @@ int verb_scrub_status(const struct call *call, struct cm_errmsg *err)
 
 int verb_scrub_start(const struct call *call, struct cm_errmsg *err)
 {
-	struct visit visit = { .call = call, .fn = call->older_than_days ? start_if_due : start };
+	struct visit visit = { .call = call, .fn = call->older_than_days ? start_if_due : start,
+			       .reads_metadata = true };
 	int r = clvmd_check(call, err);
 
 	if (!r)

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "lib/daemon/scrub_cluster.h"
 #include "lib/metadata/pv_match.h"
 #include "tools/ctl/ctl_command.h"
 #include "tools/ctl/ctl_inventory.h"
@@ -26,21 +27,40 @@ static int mirror_take(struct inventory *inventory, const char *name, const char
 	return -EINVAL;
 }
 
-int source_prepare(const struct call *call, const char *name, struct mir **mir,
-		   struct cm_errmsg *err)
+static int mirror_read(const char *name, const char *from, struct mir **mir, struct cm_errmsg *err)
 {
 	struct name_lv lv = name_as_lv(name), vg = lv;
 	struct inventory inventory = { .mirrors = NULL };
 	int r;
 
+	vg.text[strcspn(vg.text, "/")] = '\0';
+	r = inventory_add_vg(&inventory, vg.text, err);
+	if (!r)
+		r = mirror_take(&inventory, lv.text, from, mir, err);
+	inventory_free(&inventory);
+	return r;
+}
+
+int source_prepare(const struct call *call, const char *name, struct mir **mir,
+		   struct cm_errmsg *err)
+{
+	struct name_lv lv = name_as_lv(name);
+
 	if (call->from && !command_run(&(struct words){ 3, { "firstleg", lv.text, call->from } })) {
 		cm_err_set(err, "nothing was copied");
 		return -ECANCELED;
 	}
-	vg.text[strcspn(vg.text, "/")] = '\0';
-	r = inventory_add_vg(&inventory, vg.text, err);
-	if (!r)
-		r = mirror_take(&inventory, lv.text, call->from, mir, err);
-	inventory_free(&inventory);
+	return mirror_read(name, call->from, mir, err);
+}
+
+int source_identify(const char *name, struct scrub_mirror *mirror, struct cm_errmsg *err)
+{
+	struct mir *mir;
+	int r = mirror_read(name, NULL, &mir, err);
+
+	if (r)
+		return r;
+	r = scrub_mirror_await(name_as_lv(name).text, mir->dm_uuid, mirror, err);
+	mir_free(mir);
 	return r;
 }
