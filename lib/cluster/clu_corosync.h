@@ -46,7 +46,7 @@ struct coro_group {
 	bool has_asked_join;
 	struct clv clv;
 	uint32_t failed_rounds;		/* of proposals, since the last sign of progress */
-	bool has_refused;		/* a proposal, since the last clv_retry() */
+	bool has_heard;			/* any message, since the last clv_retry() */
 	uint64_t retry_ms;		/* next clv_retry() */
 	uint64_t send_blocked_ms;	/* no send before; 0 = go on */
 	uint32_t send_quota;		/* messages that may be sent until the next dispatch */

@@ -193,7 +193,7 @@ static uint32_t addrs(const struct cpg_address *from, size_t count, struct clv_a
 static void agreement_restart(struct coro_group *group)
 {
 	group->failed_rounds = 0;
-	group->has_refused = false;
+	group->has_heard = false;
 	group->retry_ms = cm_clock_ms() + PROPOSE_MS;
 	coro_update(group->coro);
 }
@@ -249,6 +249,7 @@ static void on_deliver(cpg_handle_t handle, const struct cpg_name *name, uint32_
 	(void)name;
 	if (!group || group->coro->is_lost)
 		return;
+	group->has_heard = true;
 	/* Whoever shares the group's name without being ours is not heard. */
 	if (clu_msg_decode(buf, len_bytes, &type, &prop))
 		return;
@@ -267,7 +268,6 @@ static void delivered(struct coro_group *group, struct clv_addr from,
 
 	switch (clv_deliver(&group->clv, from, prop, views, &count)) {
 	case CLV_IGNORED:
-		group->has_refused = true;
 		break;
 	case CLV_DISPLACED:
 		coro_lost(group->coro, "another process of this node is in the group %s",
@@ -285,25 +285,30 @@ static void delivered(struct coro_group *group, struct clv_addr from,
  * A view that does not come. Agreement fails only when corosync's own lists of the group differ
  * between nodes, and stay so; better to say so and end than to wait for ever.
  *
- * A round counts only if a proposal has arrived in it. When another node dies, corosync delivers
- * nothing until its token and consensus timeouts have passed, and those can be minutes.
+ * A round counts only if a message has arrived in it. When another node dies, corosync delivers
+ * nothing until its token and consensus timeouts have passed, and those can be minutes. A process
+ * that may not propose sends an echo instead, since all others may be content and silent.
  */
 static void check_pending(struct coro_group *group)
 {
+	uint8_t echo[CLU_MSG_HEAD_BYTES];
 	uint64_t now = cm_clock_ms();
 
 	if (!clv_is_pending(&group->clv) || group->coro->is_lost || now < group->retry_ms)
 		return;
-	group->failed_rounds += group->has_refused;
-	group->has_refused = false;
+	group->failed_rounds += group->has_heard;
+	group->has_heard = false;
 	/* Our former process may have our place, and end only when a dead node has been fenced. */
 	if (!group->base.view.nr && group->coro->dlm && clu_dlm_is_blocked(group->coro->dlm))
 		group->failed_rounds = 0;
 	group->retry_ms = now + PROPOSE_MS;
 	clv_retry(&group->clv);
+	clu_msg_head(echo, CLU_MSG_ECHO);
 	if (group->failed_rounds >= ROUNDS_MAX)
 		coro_lost(group->coro, "the group %s did not agree on its membership in %u rounds",
 			  group->base.name, ROUNDS_MAX);
+	else if (group->has_asked_join && group->clv.has_joined && !clv_is_due(&group->clv))
+		(void)send_bytes(group, echo, sizeof(echo));
 }
 
 /* ---- sending ---- */

@@ -5,7 +5,7 @@
  *	off  size
  *	0    4     magic "CMcl"
  *	4    1     version, 1
- *	5    1     type: 1 a caller's message, 2 a proposal of a view
+ *	5    1     type: 1 a caller's message, 2 a proposal of a view, 3 an echo
  *	6    2     zero
  *	8          type 1: the caller's bytes, as they are
  *
@@ -33,6 +33,7 @@
 enum clu_msg_type {
 	CLU_MSG_APP = 1,
 	CLU_MSG_PROPOSAL = 2,
+	CLU_MSG_ECHO = 3,	/* only its arrival matters, so it decodes as an unknown type */
 };
 
 void clu_msg_head(uint8_t head[CLU_MSG_HEAD_BYTES], enum clu_msg_type type);

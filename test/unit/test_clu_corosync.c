@@ -39,6 +39,7 @@ static struct {
 	cs_error_t mcast, dispatch;	/* what they return from now on */
 	uint32_t mcasts, ring_changes;
 	bool is_ring_down;		/* messages are accepted, and do not come back */
+	bool has_senior;		/* a process of another node, which sends nothing */
 	uint32_t other_sender;		/* not 0: they come back from this node */
 	char msg[8][256];
 	size_t msg_bytes[8];
@@ -112,9 +113,10 @@ cs_error_t cpg_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee,
 cs_error_t cpg_dispatch(cpg_handle_t handle, cs_dispatch_flags_t how)
 {
 	const struct cpg_address us = { .nodeid = NODE, .pid = (uint32_t)getpid() };
+	const struct cpg_address all[] = { us, { .nodeid = NODE + 1, .pid = 1 } };
 	const struct cpg_name group = { .length = 1, .value = "t" };
 	const struct cpg_ring_id ring = { NODE, RING + coro.ring_changes };
-	const uint32_t node = NODE;
+	const uint32_t nodes[] = { NODE, NODE + 1 }, count = 1 + coro.has_senior;
 	uint32_t at = coro.msg_first;
 
 	(void)how;
@@ -122,10 +124,10 @@ cs_error_t cpg_dispatch(cpg_handle_t handle, cs_dispatch_flags_t how)
 		return coro.dispatch;
 	if (!coro.has_told_ring) {
 		coro.has_told_ring = true;
-		coro.cpg.cpg_totem_confchg_fn(handle, ring, 1, &node);
+		coro.cpg.cpg_totem_confchg_fn(handle, ring, count, nodes);
 	} else if (coro.has_joined && !coro.has_told_group) {
 		coro.has_told_group = true;
-		coro.cpg.cpg_confchg_fn(handle, &group, &us, 1, NULL, 0, &us, 1);
+		coro.cpg.cpg_confchg_fn(handle, &group, all, count, NULL, 0, &us, 1);
 	} else if (coro.msg_count) {
 		coro.msg_first = (at + 1) % 8;
 		coro.msg_count--;
@@ -415,6 +417,26 @@ static void test_no_agreement(void)
 	clu_destroy(clu);
 }
 
+/* It may not propose, so only its own echo shows that corosync delivers. */
+static void test_newcomer_left_out(void)
+{
+	const struct clu_config config = { .provider = "corosync", .group = "t",
+					   .callbacks = &callbacks };
+	struct cm_errmsg err = { .text = "" };
+
+	memset(&coro, 0, sizeof(coro));
+	coro.mcast = coro.dispatch = CS_OK;
+	coro.has_senior = coro.is_ring_down = true;
+	seen[0] = '\0';
+	IS_INT(clu_create(&config, &clu, &err), 0, "connected %s", err.text);
+	seconds_pass(300);
+	IS_STR(seen, "", "a newcomer waits while the ring is down");
+	coro.is_ring_down = false;
+	seconds_pass(35);
+	OK(strstr(seen, "lost the group t did not agree"), "but not for ever for silent members");
+	clu_destroy(clu);
+}
+
 int main(void)
 {
 	test_well();
@@ -423,5 +445,6 @@ int main(void)
 	test_dispatch_fails();
 	test_ring_down_in_change();
 	test_no_agreement();
+	test_newcomer_left_out();
 	return tap_done();
 }
