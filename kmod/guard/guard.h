@@ -8,10 +8,9 @@
  *	guard_queue.c	the bios that wait for a device, and their order
  *	guard_io.c	copying, submitting and abandoning requests
  *	guard_timer.c	reports overdue legs, and cuts off the dropped ones
- *	guard_direct.c	the I/O of LVM and of our programs to the PVs themselves
  *	guard_proc.c	what clvmd reads and sets
  *
- * A device gets only the module's bios and pages, and only its worker may block on it. A request is
+ * A device gets only the module's bios and pages, and only its worker can block on it. A request is
  * abandoned only if its leg has been dropped, and clvmd has taken the hold of its device.
  *
  * cmk_mutex protects all that a device's lock does not. Times are in ticks of the timer, so a
@@ -23,7 +22,6 @@
 #include <linux/hashtable.h>
 #include <linux/mempool.h>
 #include <linux/mm.h>
-#include <linux/seq_file.h>
 #include <linux/sizes.h>
 
 #include "mirror/cmk.h"
@@ -31,8 +29,6 @@
 #define GUARD_HZ	4UL
 #define GUARD_IO_BYTES	SZ_256K
 #define GUARD_HASH_BITS	10
-#define GUARD_DEADLINE_MIN_S	5
-#define GUARD_DEADLINE_MAX_S	3600
 
 /* Waiting bios from one stripe of a guard. The device's lock protects them. */
 struct guard_flow {
@@ -89,8 +85,6 @@ struct guard {
 	bool is_dropped;
 	unsigned long written_at;	/* when it was last found not dropped */
 	unsigned long known_at;		/* until when its mirror has followed the cluster */
-	bool was_current;		/* at that time */
-	bool is_given_up;		/* counts as dropped until its mirror can report it */
 	bool is_cut_off;		/* new I/O fails; read without a lock */
 	u32 chunk_sect, count;
 	struct guard_stripe stripe[];
@@ -99,7 +93,6 @@ struct guard {
 /* Per-bio data. */
 struct guard_io {
 	struct guard *guard;
-	struct guard_flow *flow;
 };
 
 struct guard_request {
@@ -108,7 +101,6 @@ struct guard_request {
 	struct bio *origin;		/* NULL: a probe, or abandoned */
 	bool is_abandoned;
 	bool is_lengthy;
-	bool is_nowait;			/* its caller has submitted it */
 	bool is_shared;			/* its pages are those of the mirror's copy */
 	u32 bytes;			/* of data */
 	unsigned long submitted_at;
@@ -133,10 +125,9 @@ void guard_device_reap(struct guard_device *device);	/* if nothing needs it any 
 
 /* ---- guard_queue.c ---- */
 void guard_queue_init(struct guard_queue *queue);
-/* Takes @bio, whose sector is that on @device. Sleeps while its flow is long. */
-void guard_enqueue(struct guard_device *device, struct bio *bio);
+/* Takes @bio, whose sector is that on the stripe's device. Sleeps while its flow is long. */
+void guard_enqueue(struct guard *guard, struct guard_stripe *stripe, struct bio *bio);
 /* The rest need the device's lock. After taking bios, the caller wakes queue->turn. */
-void guard_queue_add(struct guard_queue *queue, struct bio *bio);
 struct bio *guard_queue_peek(struct guard_queue *queue);	/* NULL if none is due */
 struct bio *guard_queue_pop(struct guard_queue *queue);		/* what the last peek has found */
 void guard_queue_lengthy_ended(struct guard_queue *queue);
@@ -145,8 +136,6 @@ void guard_queue_take_cut_off(struct guard_queue *queue, struct bio_list *taken)
 /* ---- guard_io.c ---- */
 int guard_io_init(void);	/* once for the module; 0 or -ENOMEM */
 void guard_io_exit(void);
-/* Takes @bio and returns true, if it can be submitted without blocking. */
-bool guard_submit_nowait(struct guard_device *device, struct bio *bio);
 void guard_submit_work(struct work_struct *work);
 /* Fails the waiting I/O of guards that are cut off, and abandons what may be abandoned. */
 void guard_release(struct guard_device *device);
@@ -156,17 +145,9 @@ void guard_timer_start(void);
 void guard_timer_exit(void);
 void guard_review(void);	/* under cmk_mutex: all that a tick does, except advance the time */
 
-/* ---- guard_direct.c ---- */
-long guard_direct_ioctl(struct file *file, unsigned int command, unsigned long arg);
-/* These need cmk_mutex. */
-unsigned long guard_direct_age(const struct guard_device *device);	/* of its oldest request */
-void guard_direct_writes_show(struct seq_file *out);	/* the abandoned ones */
-void guard_direct_review(void);		/* abandons writes, or asks for their holds */
-
 /* ---- guard_proc.c ---- */
 int guard_proc_register(void);
 void guard_proc_unregister(void);
-void guard_write_show(struct seq_file *out, dev_t dev, sector_t start, sector_t end);
 
 static inline struct guard_io *guard_io_of(struct bio *bio)
 {
@@ -201,10 +182,8 @@ static inline const struct guard *guard_if_dropped(const struct guard_request *r
 {
 	const struct guard *guard = request->origin ? guard_io_of(request->origin)->guard : NULL;
 
-	if (!guard || !guard->is_dropped)
-		return NULL;
-	return guard->is_given_up || !time_after(request->submitted_at, guard->known_at) ? guard :
-											   NULL;
+	return guard && guard->is_dropped && !time_after(request->submitted_at, guard->known_at) ?
+		guard : NULL;
 }
 
 #endif

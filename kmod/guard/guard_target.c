@@ -11,6 +11,8 @@
 #include "guard/guard.h"
 
 #define STRIPES_MAX	128
+#define DEADLINE_MIN_S	5
+#define DEADLINE_MAX_S	3600
 
 DEFINE_HASHTABLE(guard_table, GUARD_HASH_BITS);
 static struct target_type linear_type __ro_after_init, striped_type __ro_after_init;
@@ -64,8 +66,8 @@ static int guard_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 	int r = 0;
 
 	ti->error = "Expected 5 to 3600 seconds, and a linear or striped target";
-	if (argc < 4 || kstrtou32(argv[0], 10, &deadline_s) ||
-	    deadline_s < GUARD_DEADLINE_MIN_S || deadline_s > GUARD_DEADLINE_MAX_S)
+	if (argc < 4 || kstrtou32(argv[0], 10, &deadline_s) || deadline_s < DEADLINE_MIN_S ||
+	    deadline_s > DEADLINE_MAX_S)
 		return -EINVAL;
 	if (is_striped ? !geometry_parse(ti, argv + 2, &count, &chunk_sect) :
 			 strcmp(argv[1], "linear") != 0)
@@ -130,7 +132,6 @@ static int guard_map(struct dm_target *ti, struct bio *bio)
 	struct guard *guard = ti->private;
 	u32 nr = bio_has_data(bio) ? data_accept(guard, bio, sector) :
 				     dm_bio_get_target_bio_nr(bio);
-	struct guard_stripe *stripe = &guard->stripe[nr];
 
 	if (bio_sectors(bio)) {
 		start = stripe_offset(guard, nr, sector);
@@ -139,15 +140,12 @@ static int guard_map(struct dm_target *ti, struct bio *bio)
 			bio_endio(bio);
 			return DM_MAPIO_SUBMITTED;
 		}
-		bio->bi_iter.bi_sector = stripe->start + start;
+		bio->bi_iter.bi_sector = guard->stripe[nr].start + start;
 		bio->bi_iter.bi_size = to_bytes(end - start);
 	}
 	/* After a refused discard, device-mapper looks at this device's limits. */
-	bio_set_dev(bio, stripe->dev->bdev);
-	*guard_io_of(bio) = (struct guard_io){
-		guard, guard_is_lengthy(bio) ? &stripe->lengthy : &stripe->ordinary };
-	if (!guard_submit_nowait(stripe->device, bio))
-		guard_enqueue(stripe->device, bio);
+	bio_set_dev(bio, guard->stripe[nr].dev->bdev);
+	guard_enqueue(guard, &guard->stripe[nr], bio);
 	return DM_MAPIO_SUBMITTED;
 }
 
