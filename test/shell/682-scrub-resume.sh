@@ -13,7 +13,7 @@ wait_sync vg/data
 leg_spoil data_mimage_1 2
 leg_target data_mimage_1 8 144 'delay @ 2000 @ 0'
 on 3 cmirrorctl scrub start vg/data
-scrub_wait 3 data '.node == 1 and .percent > 0 and .differing_bytes == 4096'
+scrub_wait 3 data '.node == 1 and .percent >= 5 and .differing_bytes == 4096'
 leg_spoil data_mimage_1 5	# only a scrub that starts again would find this
 on 2 lvextend -L+8M vg/data
 on 1 'pkill -KILL -x clvmd; sleep 1; clvmd'
