@@ -911,6 +911,15 @@ static void hung_arrays(void)
 	STARTS(METADATA, 200, "0.2 35", "or, only once, when it has hung for long");
 }
 
+static void missed_discards(void)
+{
+	struct model_lv lv = { .log.is_synced = true, .legs.set.images = BOTH_LEGS };
+
+	OK(!lv_can_miss_discards(&lv), "a log that has stopped misses no discard");
+	lv.legs.states = (struct leg_states){ .gen = 1, .current = leg_bit(0) };
+	OK(lv_can_miss_discards(&lv), "a leg that is away can");
+}
+
 void traces_run(void)
 {
 	node_start(0);
@@ -942,5 +951,6 @@ void traces_run(void)
 	unfinished_work();
 	alarms();
 	hung_arrays();
+	missed_discards();
 	node_stop();
 }

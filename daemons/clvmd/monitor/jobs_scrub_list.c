@@ -108,7 +108,7 @@ static int mirror_list(const struct model_lv *lv)
 		return -EIO;
 	if (!lv->data_dev)
 		discards_forget(lv->dm_uuid);
-	if (!lv->log.is_active)
+	if (!lv->data_dev || !lv->log.is_active)	/* the report of the log can be older */
 		return 0;
 	return discards_watch(lv->dm_uuid, lv->data_dev, lv_can_miss_discards(lv));
 }

@@ -17,8 +17,10 @@ bool lv_can_be_scrubbed(const struct model_lv *lv)
 
 bool lv_can_miss_discards(const struct model_lv *lv)
 {
-	return !lv->uses_module &&
-	       (!lv->log.is_synced || (lv->legs.set.images & ~lv->legs.states.current));
+	/* A log that has just stopped has no states, and no I/O. */
+	bool lacks_leg = lv->legs.states.gen && (lv->legs.set.images & ~lv->legs.states.current);
+
+	return !lv->uses_module && (!lv->log.is_synced || lacks_leg);
 }
 
 void rule_scrub(struct plan *plan)
