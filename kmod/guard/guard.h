@@ -8,6 +8,7 @@
  *	guard_queue.c	the bios that wait for a device, and their order
  *	guard_io.c	copying, submitting and abandoning requests
  *	guard_timer.c	reports overdue legs, and cuts off the dropped ones
+ *	guard_direct.c	the I/O of LVM and of our programs to the PVs themselves
  *	guard_proc.c	what clvmd reads and sets
  *
  * A device gets only the module's bios and pages, and only its worker can block on it. A request is
@@ -22,6 +23,7 @@
 #include <linux/hashtable.h>
 #include <linux/mempool.h>
 #include <linux/mm.h>
+#include <linux/seq_file.h>
 #include <linux/sizes.h>
 
 #include "mirror/cmk.h"
@@ -29,6 +31,8 @@
 #define GUARD_HZ	4UL
 #define GUARD_IO_BYTES	SZ_256K
 #define GUARD_HASH_BITS	10
+#define GUARD_DEADLINE_MIN_S	5
+#define GUARD_DEADLINE_MAX_S	3600
 
 /* Waiting bios from one stripe of a guard. The device's lock protects them. */
 struct guard_flow {
@@ -85,6 +89,8 @@ struct guard {
 	bool is_dropped;
 	unsigned long written_at;	/* when it was last found not dropped */
 	unsigned long known_at;		/* until when its mirror has followed the cluster */
+	bool was_current;		/* at that time */
+	bool is_given_up;		/* counts as dropped until its mirror can report it */
 	bool is_cut_off;		/* new I/O fails; read without a lock */
 	u32 chunk_sect, count;
 	struct guard_stripe stripe[];
@@ -145,9 +151,17 @@ void guard_timer_start(void);
 void guard_timer_exit(void);
 void guard_review(void);	/* under cmk_mutex: all that a tick does, except advance the time */
 
+/* ---- guard_direct.c ---- */
+long guard_direct_ioctl(struct file *file, unsigned int command, unsigned long arg);
+/* These need cmk_mutex. */
+unsigned long guard_direct_age(const struct guard_device *device);	/* of its oldest request */
+void guard_direct_writes_show(struct seq_file *out);	/* the abandoned ones */
+void guard_direct_review(void);		/* abandons writes, or asks for their holds */
+
 /* ---- guard_proc.c ---- */
 int guard_proc_register(void);
 void guard_proc_unregister(void);
+void guard_write_show(struct seq_file *out, dev_t dev, sector_t start, sector_t end);
 
 static inline struct guard_io *guard_io_of(struct bio *bio)
 {
@@ -182,8 +196,10 @@ static inline const struct guard *guard_if_dropped(const struct guard_request *r
 {
 	const struct guard *guard = request->origin ? guard_io_of(request->origin)->guard : NULL;
 
-	return guard && guard->is_dropped && !time_after(request->submitted_at, guard->known_at) ?
-		guard : NULL;
+	if (!guard || !guard->is_dropped)
+		return NULL;
+	return guard->is_given_up || !time_after(request->submitted_at, guard->known_at) ? guard :
+											   NULL;
 }
 
 #endif

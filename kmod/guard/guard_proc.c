@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* guard_proc.c - /proc/cmirror-guard, which dm-log-cmirror(4) describes. Nothing here does I/O. */
+/* guard_proc.c - /proc/cmirror-guard, which dm-log-cmirror(4) describes. Only "io" can block. */
 #include <linux/proc_fs.h>
 #include <linux/seq_file.h>
 #include <linux/uaccess.h>
@@ -97,12 +97,8 @@ static int tables_show(struct seq_file *out, void *unused)
 	return 0;
 }
 
-static void write_show(struct seq_file *out, const struct guard_request *request)
+void guard_write_show(struct seq_file *out, dev_t dev, sector_t start, sector_t end)
 {
-	sector_t start = request->written.bi_sector;
-	sector_t end = start + to_sector(request->written.bi_size);
-	dev_t dev = request->device->dev;
-
 	if (start != end)
 		seq_printf(out, "%u:%u start=%llu end=%llu\n", MAJOR(dev), MINOR(dev), start, end);
 }
@@ -116,17 +112,29 @@ static int writes_show(struct seq_file *out, void *unused)
 	list_for_each_entry(device, &guard_devices, list) {
 		spin_lock_irq(&device->lock);
 		list_for_each_entry(request, &device->submitted, list)
-			write_show(out, request);
+			guard_write_show(out, device->dev, request->written.bi_sector,
+					 request->written.bi_sector +
+					 to_sector(request->written.bi_size));
 		spin_unlock_irq(&device->lock);
 	}
+	guard_direct_writes_show(out);
 	mutex_unlock(&cmk_mutex);
 	return 0;
 }
+
+static const struct proc_ops io_ops = {
+	.proc_ioctl = guard_direct_ioctl,
+#ifdef CONFIG_COMPAT
+	.proc_compat_ioctl = compat_ptr_ioctl,
+#endif
+	.proc_lseek = noop_llseek,
+};
 
 int guard_proc_register(void)
 {
 	proc_dir = proc_mkdir("cmirror-guard", NULL);
 	if (proc_dir && proc_create("devices", 0600, proc_dir, &devices_ops) &&
+	    proc_create("io", 0200, proc_dir, &io_ops) &&
 	    proc_create_single("tables", 0400, proc_dir, tables_show) &&
 	    proc_create_single("writes", 0400, proc_dir, writes_show))
 		return 0;

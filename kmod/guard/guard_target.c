@@ -11,8 +11,6 @@
 #include "guard/guard.h"
 
 #define STRIPES_MAX	128
-#define DEADLINE_MIN_S	5
-#define DEADLINE_MAX_S	3600
 
 DEFINE_HASHTABLE(guard_table, GUARD_HASH_BITS);
 static struct target_type linear_type __ro_after_init, striped_type __ro_after_init;
@@ -66,8 +64,8 @@ static int guard_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 	int r = 0;
 
 	ti->error = "Expected 5 to 3600 seconds, and a linear or striped target";
-	if (argc < 4 || kstrtou32(argv[0], 10, &deadline_s) || deadline_s < DEADLINE_MIN_S ||
-	    deadline_s > DEADLINE_MAX_S)
+	if (argc < 4 || kstrtou32(argv[0], 10, &deadline_s) ||
+	    deadline_s < GUARD_DEADLINE_MIN_S || deadline_s > GUARD_DEADLINE_MAX_S)
 		return -EINVAL;
 	if (is_striped ? !geometry_parse(ti, argv + 2, &count, &chunk_sect) :
 			 strcmp(argv[1], "linear") != 0)

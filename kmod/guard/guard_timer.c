@@ -3,7 +3,8 @@
  * guard_timer.c - compares the age of each device's requests with the leg states of the mirrors.
  *
  * It only reports a leg; the cluster drops it. The states cannot change during a review, because
- * cmirrord's commands take cmk_mutex too.
+ * cmirrord's commands take cmk_mutex too. Between two tables nobody could hear a report, so the leg
+ * is given up at once, and the next table reports it.
  */
 #include "guard/guard.h"
 #include "mirror/target.h"
@@ -24,6 +25,8 @@ struct leg_delays {
 	u32 overdue, long_overdue;
 	u32 delayed;		/* now */
 	u32 stalled;		/* within the last deadline */
+	u32 current_legs;	/* when the mirror last followed the cluster */
+	u32 given_up;
 };
 
 static bool is_overdue(const struct guard_device *device)
@@ -40,7 +43,7 @@ static void age_update(struct guard_device *device)
 {
 	const struct guard_request *request;
 
-	device->age = 0;
+	device->age = guard_direct_age(device);
 	spin_lock_irq(&device->lock);
 	list_for_each_entry(request, &device->submitted, list) {
 		device->age = max(device->age, request_age(request));
@@ -76,32 +79,80 @@ static bool follows_cluster(const struct cmk_log *log)
 	       (log->state == CMIRROR_STOPPING && !(log->ask & CMIRROR_ASK_STOP));
 }
 
-static void leg_review(const struct cmk_log *log, u32 leg, const struct block_device *bdev,
-		       struct leg_delays *delays)
+/* In an online change, writers wait while cmirrord closes the log and opens it again. */
+static bool is_between_tables(const struct cmk_log *log)
+{
+	if (log->state == CMIRROR_STOPPING || log->state == CMIRROR_STOPPED)
+		return !follows_cluster(log) && cmk_target_of(log)->suspend == SUSPEND_NOFLUSH;
+	return log->state == CMIRROR_RESUMING;
+}
+
+typedef void guard_visit_fn(const struct cmk_log *log, u32 leg, struct guard *guard,
+			    struct leg_delays *delays);
+
+static void device_guards_visit(const struct cmk_log *log, u32 leg, dev_t dev,
+				guard_visit_fn *visit, struct leg_delays *delays)
 {
 	struct guard *guard;
+
+	hash_for_each_possible(guard_table, guard, by_dev, dev)
+		if (guard->dev == dev)
+			visit(log, leg, guard, delays);
+}
+
+static void guards_visit(const struct cmk_log *log, guard_visit_fn *visit,
+			 struct leg_delays *delays)
+{
+	const struct target *target = cmk_target_of(log);
+	unsigned long nr;
+
+	for (nr = 0; nr < target->leg_count; nr++)
+		device_guards_visit(log, BIT(nr), target->leg[nr].dev->bdev->bd_dev, visit, delays);
+	for_each_set_bit(nr, &log->log_legs, CMK_LEGS_MAX)
+		device_guards_visit(log, BIT(nr), cmk_bdev_of(&log->dev[nr])->bd_dev, visit,
+				    delays);
+}
+
+static void guard_survey(const struct cmk_log *log, u32 leg, struct guard *guard,
+			 struct leg_delays *delays)
+{
 	u32 i;
 
-	hash_for_each_possible(guard_table, guard, by_dev, bdev->bd_dev) {
-		if (guard->dev != bdev->bd_dev)
-			continue;
+	delays->given_up |= guard->is_given_up ? leg : 0;
+	if (cmk_written(log))
 		guard->is_dropped = !(cmk_written(log) & leg);
-		if (follows_cluster(log))
-			guard->known_at = guard_ticks;
-		for (i = 0; i < guard->count; i++)
-			delays_add(delays, leg, guard->stripe[i].device);
+	if (follows_cluster(log)) {
+		guard->known_at = guard_ticks;
+		guard->was_current = cmk_writable(log) & log->states.readable & leg;
+		guard->is_given_up = false;
 	}
+	delays->current_legs |= guard->was_current ? leg : 0;
+	for (i = 0; i < guard->count; i++)
+		delays_add(delays, leg, guard->stripe[i].device);
+}
+
+/* Another table on the same legs may be running, as when a mirror gets its first snapshot. */
+static void guard_give_up(const struct cmk_log *log, u32 leg, struct guard *guard,
+			  struct leg_delays *delays)
+{
+	if (delays->overdue & leg && guard_ticks - guard->known_at > 1)
+		guard->is_given_up = true;
 }
 
 /* If the other legs stall too, the fault may be common to all, and a report would gain nothing. */
+static bool has_prompt_legs(const struct cmk_log *log, const struct leg_delays *delays, u32 legs)
+{
+	return cmk_legs_suffice(log, legs & ~delays->stalled & ~delays->given_up &
+				     (delays->long_overdue ? U32_MAX : ~delays->delayed));
+}
+
 static void overdue_report(struct cmk_log *log, const struct leg_delays *delays)
 {
-	u32 prompt = ~delays->stalled & (delays->long_overdue ? U32_MAX : ~delays->delayed);
-	unsigned long legs = delays->overdue & cmk_writable(log), nr;
+	unsigned long legs = delays->given_up, nr;
 
-	prompt &= cmk_writable(log) & log->states.readable;
-	if (!follows_cluster(log) || !cmk_legs_suffice(log, prompt))
-		return;
+	if (has_prompt_legs(log, delays, cmk_writable(log) & log->states.readable))
+		legs |= delays->overdue;
+	legs &= cmk_writable(log);
 	for_each_set_bit(nr, &legs, CMK_LEGS_MAX) {
 		DMERR_LIMIT("%s: leg %lu has missed the I/O deadline",
 			    dm_table_device_name(log->ti->table), nr);
@@ -111,19 +162,18 @@ static void overdue_report(struct cmk_log *log, const struct leg_delays *delays)
 
 static void mirror_review(struct cmk_log *log)
 {
-	struct target *target = cmk_target_of(log);
 	struct leg_delays delays = { 0 };
-	unsigned long nr;
 
 	spin_lock_irq(&log->lock);
-	if (cmk_written(log)) {
-		for (nr = 0; nr < target->leg_count; nr++)
-			leg_review(log, BIT(nr), target->leg[nr].dev->bdev, &delays);
-		WRITE_ONCE(target->is_guarded, !!(delays.guarded & cmk_written(log)));
-		for_each_set_bit(nr, &log->log_legs, CMK_LEGS_MAX)
-			leg_review(log, BIT(nr), cmk_bdev_of(&log->dev[nr]), &delays);
+	if (cmk_written(log) || is_between_tables(log))
+		guards_visit(log, guard_survey, &delays);
+	if (cmk_written(log))
+		WRITE_ONCE(cmk_target_of(log)->is_guarded,
+			   !!(delays.guarded & cmk_written(log) & log->data_legs));
+	if (follows_cluster(log))
 		overdue_report(log, &delays);
-	}
+	else if (is_between_tables(log) && has_prompt_legs(log, &delays, delays.current_legs))
+		guards_visit(log, guard_give_up, &delays);
 	spin_unlock_irq(&log->lock);
 }
 
@@ -133,6 +183,7 @@ static void cut_off_update(struct guard *guard)
 	bool is_stuck = false;
 	u32 i;
 
+	guard->is_dropped |= guard->is_given_up;
 	if (!guard->is_dropped)
 		guard->written_at = guard_ticks;
 	for (i = 0; i < guard->count; i++)
@@ -190,6 +241,7 @@ void guard_review(void)
 			dropped_requests_find(device);
 		guard_device_reap(device);
 	}
+	guard_direct_review();
 }
 
 static void timer_tick(struct work_struct *work)

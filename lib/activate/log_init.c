@@ -19,6 +19,7 @@
 #include "lib/device/pvdev.h"
 #include "lib/format/disk.h"
 #include "lib/format/legs_rules.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/mirror/mir_legs.h"
 
 #define ZERO_BYTES	(1u << 20)
@@ -33,7 +34,7 @@ struct log_file {
 static int write_all(struct log_file log, const uint8_t *buf, size_t len_bytes, uint64_t off)
 {
 	while (len_bytes) {
-		ssize_t n = pwrite(log.fd, buf, len_bytes, (off_t)(log.start_bytes + off));
+		ssize_t n = guarded_pwrite(log.fd, buf, len_bytes, (off_t)(log.start_bytes + off));
 
 		if (n < 0 && errno == EINTR)
 			continue;
@@ -52,7 +53,8 @@ static int zero_all(struct log_file log, uint64_t dev_bytes)
 	uint8_t *zero;
 	int r = 0;
 
-	if (!ioctl(log.fd, BLKZEROOUT, range))
+	/* The kernel's own zeroing cannot be given up. */
+	if (!guarded_io_applies() && !ioctl(log.fd, BLKZEROOUT, range))
 		return 0;
 	if (posix_memalign((void **)&zero, DISK_PAGE_BYTES, ZERO_BYTES))
 		return -ENOMEM;
@@ -77,7 +79,7 @@ static int classic_write(struct log_file log, const struct disk_geom *geom, cons
 	for (uint32_t b = geom->classic_pages; !r && b-- > 0;) {
 		disk_classic_encode(geom, b, oos, false, 0, "", block);
 		if (!b)
-			r = fsync(log.fd) ? -errno : 0;
+			r = guarded_fdatasync(log.fd) ? -errno : 0;
 		if (!r)
 			r = write_all(log, block, DISK_PAGE_BYTES, (uint64_t)b * DISK_PAGE_BYTES);
 	}
@@ -92,7 +94,7 @@ static int records_erase(struct log_file log, const struct disk_geom *geom)
 
 	for (uint32_t place = 2; !r && place-- > 0;)
 		r = write_all(log, zero, sizeof(zero), leg_record_off(geom, place));
-	return r || !fsync(log.fd) ? r : -errno;
+	return r || !guarded_fdatasync(log.fd) ? r : -errno;
 }
 
 static int write_fd(struct log_file log, uint64_t dev_bytes, uint32_t region_size_sect,
@@ -106,12 +108,12 @@ static int write_fd(struct log_file log, uint64_t dev_bytes, uint32_t region_siz
 	if (erase == LOG_ERASE_ALL) {
 		r = zero_all(log, dev_bytes);
 		if (!r)
-			r = fsync(log.fd) ? -errno : 0;
+			r = guarded_fdatasync(log.fd) ? -errno : 0;
 	}
 	if (!r)
 		r = classic_write(log, &geom, oos);
 	if (!r)
-		r = fsync(log.fd) ? -errno : 0;
+		r = guarded_fdatasync(log.fd) ? -errno : 0;
 	if (!r && erase == LOG_ERASE_RECORDS)
 		r = records_erase(log, &geom);
 	if (r)
@@ -215,7 +217,7 @@ static int classic_read(int fd, const struct disk_geom *geom, struct bits *oos)
 	if (posix_memalign((void **)&block, DISK_PAGE_BYTES, DISK_PAGE_BYTES))
 		return -ENOMEM;
 	for (uint32_t b = 0; !r && b < geom->classic_pages; b++) {
-		ssize_t n = pread(fd, block, DISK_PAGE_BYTES, (off_t)b * DISK_PAGE_BYTES);
+		ssize_t n = guarded_pread(fd, block, DISK_PAGE_BYTES, (off_t)b * DISK_PAGE_BYTES);
 
 		r = n == DISK_PAGE_BYTES ? 0 : n < 0 ? -errno : -EIO;
 		if (!r && !b)
@@ -250,7 +252,7 @@ int log_look_fd(int fd, uint64_t dev_bytes, uint64_t region_count, uint32_t regi
 
 static bool page_read(int fd, uint64_t off, uint8_t *page)
 {
-	return pread(fd, page, DISK_PAGE_BYTES, (off_t)off) == DISK_PAGE_BYTES;
+	return guarded_pread(fd, page, DISK_PAGE_BYTES, (off_t)off) == DISK_PAGE_BYTES;
 }
 
 /* The epoch of a log that all nodes have left without exporting it; otherwise 0. */
@@ -402,7 +404,7 @@ static int headers_edit(const struct mir *mir, uint32_t copies, void (*edit)(uin
 			edit(block);
 			r = write_all(log, block, sizeof(block), 0);
 		}
-		if (!r && fsync(log.fd))
+		if (!r && guarded_fdatasync(log.fd))
 			r = -errno;
 		(void)close(log.fd);
 	}
@@ -456,7 +458,7 @@ static int record_write(const struct mir *mir, uint32_t index, const struct leg_
 	leg_record_encode(record, mir->log_uuid, page);
 	for (uint32_t place = 0; !r && place < 2; place++)
 		r = write_all(log, page, sizeof(page), leg_record_off(&geom, place));
-	if (!r && fsync(log.fd))
+	if (!r && guarded_fdatasync(log.fd))
 		r = -errno;
 	if (r)
 		cm_err_set(err, "cannot write the log: %s", cm_strerror(r));

@@ -14,6 +14,7 @@
 #include "lib/device/device_filter.h"
 #include "lib/device/multipath.h"
 #include "lib/device/pvdev.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/lvm/hung_devices.h"
 
 #define PV_MIN_SECT	1024U
@@ -79,7 +80,12 @@ void disk_watch_collect(struct disk_watch *watch)
 
 void disk_watch_list(const struct disk_watch *watch, uint64_t hide_ms, uint64_t known_ms)
 {
-	for (uint32_t i = 0; i < watch->count; i++)
-		if (watch->disk[i].ours_ms <= cm_clock_ms())
-			hung_device_set(watch->disk[i].dev, hide_ms, known_ms);
+	for (uint32_t i = 0; i < watch->count; i++) {
+		const struct watched_disk *disk = &watch->disk[i];
+
+		if (disk->ours_ms > cm_clock_ms())
+			continue;
+		hung_device_set(disk->dev, hide_ms, known_ms);
+		guarded_io_abandon(disk->dev, false);
+	}
 }

@@ -14,6 +14,7 @@
 #include "base/buf.h"
 #include "base/le.h"
 #include "lib/device/pv_binding.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/lvm/hung_devices.h"
 
 #define SECTOR_BYTES	512u
@@ -110,7 +111,7 @@ uint64_t pvdev_label_first_area(const uint8_t *head)
 
 static int block_read(int fd, struct pv_head *block)
 {
-	ssize_t n = pread(fd, block, sizeof(*block), 0);
+	ssize_t n = guarded_pread(fd, block, sizeof(*block), 0);
 
 	if (n < 0)
 		return -errno;

@@ -145,6 +145,18 @@ void hung_devices_watch(const char *devs)
 		(void)unlink(CM_RUN_DIR "/" WATCHED_FILE);
 }
 
+static bool has_mode(const char *wanted)
+{
+	const char *mode = getenv(MODE_VARIABLE);
+
+	return mode && !strcmp(mode, wanted);
+}
+
+bool hung_devices_are_watched(void)
+{
+	return !has_mode("read") && !access(CM_RUN_DIR "/" WATCHED_FILE, F_OK);
+}
+
 void hung_devices_probes_disable(void)
 {
 	are_probes_disabled = true;
@@ -202,12 +214,11 @@ static bool is_any_listed(const dev_t *dev, uint32_t count)
 void hung_devices_probe(const char *path)
 {
 	uint64_t end_ms = cm_clock_ms() + LISTING_MS;
-	const char *mode = getenv(MODE_VARIABLE);
 	dev_t dev[COVERS_MAX];
 	uint32_t count;
 	pid_t pid;
 
-	if (are_probes_disabled || (mode && !strcmp(mode, "read")))
+	if (are_probes_disabled || has_mode("read"))
 		return;
 	count = due_list(path, dev);
 	pid = count ? process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT),
@@ -224,14 +235,20 @@ void hung_devices_mode_set(enum hung_mode mode)
 	(void)setenv(MODE_VARIABLE, mode == HUNG_READ_ALL ? "read" : "hide", 1);
 }
 
+bool hung_device_is_missing(dev_t dev)
+{
+	struct hung_entry entry = entry_read(dev);
+
+	return entry.is_valid && (entry.hide_ms <= cm_clock_ms() || has_mode("hide"));
+}
+
 bool hung_device_is_hidden(dev_t dev)
 {
-	const char *mode = getenv(MODE_VARIABLE);
 	static uint64_t asked_ms;
 	struct hung_entry entry;
 
-	if (mode)
-		return !strcmp(mode, "hide") && entry_read(dev).is_valid;
+	if (getenv(MODE_VARIABLE))
+		return has_mode("hide") && entry_read(dev).is_valid;
 	while ((entry = entry_read(dev)).is_valid && entry.hide_ms > cm_clock_ms()) {
 		asked_ms = asked_ms ?: cm_clock_ms();
 		/* Its legs may have been taken offline just before this process started. */

@@ -5,6 +5,7 @@
  * A process that reads such a disk cannot even be killed. clvmd's monitor therefore lists them in
  * /run, each with the time from which it counts as missing; readers wait until then. An entry
  * expires unless it is renewed. Without entries or a deadline, a reader makes two system calls.
+ * guarded_io.h ends the I/O that was started before its disk was listed.
  */
 #ifndef CM_LVM_HUNG_DEVICES_H
 #define CM_LVM_HUNG_DEVICES_H
@@ -42,6 +43,9 @@ void hung_devices_mode_set(enum hung_mode mode);
 void hung_devices_probe(const char *path);
 /* For a process with threads. */
 void hung_devices_probes_disable(void);
+/* Whether this node has a deadline, and this process may give up a disk. */
+bool hung_devices_are_watched(void);
+bool hung_device_is_missing(dev_t dev);
 /* For a listed disk, waits until it answers or counts as missing. */
 bool hung_device_is_hidden(dev_t dev);
 /*

@@ -18,7 +18,6 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/process.h"
-#include "lib/lvm/hung_devices.h"
 #include "lib/lvm/lvm_here.h"
 #include "lib/lvm/lvm_plain.h"
 #include "lib/lvm/reap.h"
@@ -61,8 +60,9 @@ static _Noreturn void child(const char *path, char *const argv[])
 	(void)setenv("LC_ALL", "C", 1);
 	(void)setenv("LVM_SUPPRESS_FD_WARNINGS", "1", 1);
 	if (!strcmp(path, lvm_plain_path()) && !strstr(argv[1], "config"))
-		hung_devices_hide();
-	(void)execv(path, argv);
+		lvm_plain_exec(argv);
+	else
+		(void)execv(path, argv);
 	_exit(127);
 }
 

@@ -8,7 +8,9 @@
 #include <lvm2cmd.h>
 #include <stddef.h>
 
+#include "lib/lvm/guarded_io.h"
 #include "lib/lvm/hung_devices.h"
+#include "lib/lvm/preload.h"
 
 #define LIBRARY "liblvm2cmd.so.2.03"
 #define REAL(function) ((typeof(&(function)))symbol_find(#function))
@@ -19,6 +21,9 @@ static void *symbol_find(const char *name)
 {
 	static void *library;
 
+	/* The first library that has libaio's functions provides them. */
+	if (!library && guarded_io_applies())
+		(void)dlopen(IO_LIBRARY, RTLD_NOW | RTLD_GLOBAL);
 	if (!library)
 		library = dlopen(LIBRARY, RTLD_NOW | RTLD_GLOBAL);
 	return library ? dlsym(library, name) : NULL;

@@ -6,6 +6,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/lvm/guarded_io.h"
+#include "lib/lvm/hung_devices.h"
+#include "lib/lvm/preload.h"
+
 #define COMMAND_PID "CMIRROR_COMMAND_PID"
 
 static bool is_system_lvm(const char *path)
@@ -23,6 +27,14 @@ const char *lvm_plain_path(void)
 		if (!access(*path, X_OK))
 			return *path;
 	return LVM_PATH;
+}
+
+void lvm_plain_exec(char *const *argv)
+{
+	hung_devices_hide();
+	if (guarded_io_applies())
+		(void)preload_add(IO_LIBRARY);
+	(void)execv(lvm_plain_path(), argv);
 }
 
 void lvm_plain_set_inherited(void)

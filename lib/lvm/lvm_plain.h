@@ -14,6 +14,8 @@
  * under a running daemon. LVM takes its mode from argv[0], which must be "lvm" or a command.
  */
 const char *lvm_plain_path(void);
+/* Replaces this process with it, so that no disk that hangs can stop it. Returns with errno. */
+void lvm_plain_exec(char *const *argv);
 
 /*
  * Makes `lvm` plain LVM for this process and its descendants. A helper such as fsadm runs while its

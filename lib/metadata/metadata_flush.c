@@ -6,17 +6,18 @@
 #include <unistd.h>
 
 #include "lib/daemon/pv_links.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/metadata/pvlist.h"
 
 int metadata_flush_device(const char *path, struct cm_errmsg *err)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC);	/* udev would rescan it after a writer */
-	int r = fd < 0 || fdatasync(fd) ? -errno : 0;
+	int r = fd < 0 || guarded_fdatasync(fd) ? -errno : 0;
 
 	if (r)
 		cm_err_set(err, "cannot flush the metadata on %s: %s", path, cm_strerror(r));
 	/* That may have been its only report of a lost cache, which held the writes of mirrors. */
-	if (r && fd >= 0 && !fdatasync(fd))
+	if (r && fd >= 0 && !guarded_fdatasync(fd))
 		pv_flush_error_report(path);
 	if (fd >= 0)
 		(void)close(fd);

@@ -13,6 +13,7 @@
 
 #include "base/buf.h"
 #include "lib/device/pvdev.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/lvm/hung_devices.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
@@ -186,8 +187,8 @@ int mda_read(const struct device *dev, uint64_t off, void *out, size_t len_bytes
 	while (len_bytes) {
 		skip = off % ALIGN_BYTES;
 		want = (skip + len_bytes + ALIGN_BYTES - 1) / ALIGN_BYTES * ALIGN_BYTES;
-		got = pread(dev->fd, block, want < sizeof(block) ? want : sizeof(block),
-			    (off_t)(off - skip));
+		got = guarded_pread(dev->fd, block, want < sizeof(block) ? want : sizeof(block),
+				    (off_t)(off - skip));
 		if (got < 0)
 			return -errno;
 		if ((size_t)got <= skip)

@@ -11,7 +11,9 @@
 #include <unistd.h>
 
 #include "base/buf.h"
+#include "base/clock.h"
 #include "lib/device/pvdev.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/metadata/vgtext_area.h"
 
 #define SECTOR_BYTES		512U
@@ -19,6 +21,7 @@
 #define LABEL_HEADER_BYTES	32U
 #define PV_HEADER_VERSION	2U
 #define PV_IN_USE		1U
+#define OUT_OF_SERVICE_MS	1000U	/* for all such PVs of a commit */
 
 /* A PV, and the headers that will commit the new text on it. */
 struct target {
@@ -50,7 +53,8 @@ static int bytes_write(const struct device *dev, uint64_t off, const void *data,
 	r = mda_read(dev, off - skip, blocks, span);
 	memcpy(blocks + skip, data, len_bytes);
 	errno = EIO;
-	if (!r && pwrite(dev->fd, blocks, span, (off_t)(off - skip)) != (ssize_t)span)
+	if (!r &&
+	    guarded_metadata_pwrite(dev->fd, blocks, span, (off_t)(off - skip)) != (ssize_t)span)
 		r = -errno;
 	free(blocks);
 	return r;
@@ -108,6 +112,7 @@ static int target_open(const struct vgtext_pv *pv, struct device *dev, uint8_t *
 	char path[32];
 	int fd, r = pvdev_open(pv->path, pv->uuid, head, &fd, &ignored);
 
+	dev->fd = -1;
 	if (r)
 		return r;
 	/* The device whose label was checked, even if its name has passed to another. */
@@ -141,48 +146,88 @@ static int target_prepare(const struct vgtext_pv *pv, struct target *target, con
 	return r;
 }
 
-/* Returns whether an area has taken the commit. */
-static bool targets_commit(const struct vgtext_pvs *pvs, const struct target *target, bool flagged)
-{
-	bool is_committed = false;
+struct outcome {
+	bool is_committed;	/* an area has taken the commit */
+	bool may_land;		/* one that hangs can still do so */
+};
 
-	for (uint32_t i = 0; i < pvs->count; i++)
-		for (uint32_t k = 0; pvs->pv[i].is_flagged == flagged && k < target[i].count; k++)
-			is_committed |= !header_write(&target[i].dev, &target[i].mda[k]);
-	return is_committed;
+static void target_commit(const struct target *target, struct outcome *outcome)
+{
+	for (uint32_t i = 0; i < target->count; i++) {
+		int r = header_write(&target->dev, &target->mda[i]);
+
+		outcome->is_committed |= !r;
+		outcome->may_land |= r == -ETIMEDOUT;
+	}
 }
 
-int vgtext_write(const struct vgtext_pvs *pvs, const char *text, struct cm_errmsg *err)
+static void target_close(const struct target *target)
+{
+	if (target->dev.fd >= 0)
+		(void)close(target->dev.fd);
+}
+
+/* Fails unless each of these PVs takes the text. Sets *@area_count to the number of their areas. */
+static int in_service_commit(const struct vgtext_pvs *pvs, const char *text, uint32_t *area_count,
+			     struct outcome *outcome, struct cm_errmsg *err)
 {
 	struct target *target = calloc(pvs->count + 1, sizeof(*target));
-	uint32_t count = 0, reliable_areas = 0;
+	uint32_t count = 0;
 	int r = target ? 0 : -ENOMEM;
-	bool is_committed;
 
-	cm_err_set(err, "no physical volume has accepted the new metadata");
-	for (; !r && count < pvs->count; count++) {
-		const struct vgtext_pv *pv = &pvs->pv[count];
-
-		target[count].dev.fd = -1;
-		if (*pv->path == '/')
-			r = target_prepare(pv, &target[count], text);
-		if (pv->is_flagged)
-			r = 0;
-		else
-			reliable_areas += target[count].count;
+	for (const struct vgtext_pv *pv = pvs->pv; !r && pv < pvs->pv + pvs->count; pv++) {
+		if (!vgtext_pv_is_in_service(pv))
+			continue;
+		r = target_prepare(pv, &target[count], text);
+		*area_count += target[count++].count;
 		if (r)
 			cm_err_set(err, "cannot write to the metadata area of %s: %s", pv->path,
 				   cm_strerror(r));
 	}
-	/* A flagged PV may be switched off next, so it must not be alone with the newest text. */
-	is_committed = !r && targets_commit(pvs, target, false);
-	if (!r && (is_committed || !reliable_areas))
-		is_committed |= targets_commit(pvs, target, true);
-	while (count--)
-		if (target[count].dev.fd >= 0)
-			(void)close(target[count].dev.fd);
+	for (uint32_t i = 0; i < count; i++) {
+		if (!r)
+			target_commit(&target[i], outcome);
+		target_close(&target[i]);
+	}
 	free(target);
-	return r || is_committed ? r : -EIO;
+	return r;
+}
+
+/* Writers may be waiting, so these PVs are left out once the commit stands and they prove slow. */
+static void out_of_service_commit(const struct vgtext_pvs *pvs, const char *text,
+				  struct outcome *outcome)
+{
+	uint64_t end_ms = cm_clock_ms() + OUT_OF_SERVICE_MS;
+
+	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++) {
+		struct target target = {};
+
+		if (vgtext_pv_is_in_service(pv) || *pv->path != '/')
+			continue;
+		if (outcome->is_committed && cm_clock_ms() > end_ms)
+			return;
+		(void)target_prepare(pv, &target, text);
+		if (!outcome->is_committed || cm_clock_ms() <= end_ms)
+			target_commit(&target, outcome);
+		target_close(&target);
+	}
+}
+
+int vgtext_write(const struct vgtext_pvs *pvs, const char *text, struct cm_errmsg *err)
+{
+	struct outcome outcome = {};
+	uint32_t area_count = 0;
+	int r;
+
+	cm_err_set(err, "no physical volume has accepted the new metadata");
+	r = in_service_commit(pvs, text, &area_count, &outcome, err);
+	/*
+	 * The other PVs may be switched off next, so they must not be alone with the newest text.
+	 * But a commit that can still land must not count as failed.
+	 */
+	if (!r && (outcome.is_committed || outcome.may_land || !area_count))
+		out_of_service_commit(pvs, text, &outcome);
+	return r || outcome.is_committed ? r : -EIO;
 }
 
 int vgtext_format(int fd, uint64_t len_bytes, const char *uuid, const char *text)

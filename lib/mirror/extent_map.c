@@ -17,6 +17,7 @@
 #include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
 #include "lib/device/queue_limits.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/lvm/hung_devices.h"
 
 #define LABELS_MAX	256U
@@ -84,7 +85,7 @@ static const struct label *label_get(dev_t dev)
 	fd = hung_device_is_hidden(dev) ? -1 : open(label->path, O_RDONLY | O_DIRECT | O_CLOEXEC);
 	if (fd < 0)
 		return label;
-	label->is_readable = pread(fd, block, sizeof(block), 0) == (ssize_t)sizeof(block);
+	label->is_readable = guarded_pread(fd, block, sizeof(block), 0) == (ssize_t)sizeof(block);
 	(void)close(fd);
 	if (!label->is_readable || pvdev_label_uuid(block, label->uuid))
 		label->uuid[0] = '\0';

@@ -9,6 +9,7 @@
 #include "lib/daemon/paths.h"
 #include "lib/device/pvdev.h"
 #include "lib/format/admission.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/mirror/leg_compare.h"
 #include "lib/mirror/stale_mark.h"
 
@@ -25,8 +26,8 @@ static bool record_read(const struct mir_sub *copy, uint64_t off_sect, uint8_t *
 	if (seg->area_count != 1 ||
 	    pvdev_open(seg->area->pv_device, seg->area->pv_uuid, head, &fd, &ignored))
 		return false;
-	got = pread(fd, page, DISK_PAGE_BYTES,
-		    (off_t)((seg->area->off_sect + off_sect - seg->start_sect) * 512));
+	got = guarded_pread(fd, page, DISK_PAGE_BYTES,
+			    (off_t)((seg->area->off_sect + off_sect - seg->start_sect) * 512));
 	(void)close(fd);
 	return got >= (ssize_t)LEG_RECORD_BYTES;
 }

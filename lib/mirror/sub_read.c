@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "lib/device/pvdev.h"
+#include "lib/lvm/guarded_io.h"
 
 static void sub_locate(const struct mir_sub *sub, const struct metadata_copies *copies)
 {
@@ -44,12 +45,16 @@ static int area_read(const struct mir_seg *seg, uint32_t nr, uint64_t from, uint
 		return -ENODEV;
 	for (uint64_t at = from, len; !r && at < to; at += len) {
 		uint64_t off = at / chunk / seg->area_count * chunk + at % chunk;
+		ssize_t got;
 
-		len = MIN(chunk - at % chunk, to - at);
-		if (at / chunk % seg->area_count == nr &&
-		    pread(fd, buf + (at - from), len, (off_t)(area->off_sect * 512 + off)) !=
-		    (ssize_t)len)
-			r = -EIO;
+		len = MIN(MIN(chunk - at % chunk, to - at), GUARD_TRANSFER_MAX);
+		if (at / chunk % seg->area_count != nr)
+			continue;
+		got = guarded_pread(fd, buf + (at - from), len,
+				    (off_t)(area->off_sect * 512 + off));
+		/* A PV that hangs is missing, and has no bad sector. */
+		if (got != (ssize_t)len)
+			r = got < 0 && errno == ETIMEDOUT ? -ENODEV : -EIO;
 	}
 	(void)close(fd);
 	return r;

@@ -16,7 +16,7 @@ export PATH=$dir/sbin:$PATH HOME=$dir LVM_SYSTEM_DIR=$dir LVM_SUPPRESS_FD_WARNIN
 compile() {
 	${CC:-cc} -D_GNU_SOURCE -DCM_SBIN_DIR="\"$dir/sbin\"" -DLVM_PATH="\"$plain\"" -I"$src" "$@"
 }
-shared=("$src"/lib/lvm/{lvm_plain,hung_devices,reap}.c
+shared=("$src"/lib/lvm/{guarded_io,hung_devices,lvm_plain,preload,reap}.c
 	"$src"/base/{assert,block_path,clock,fds,file,process}.c "-DCM_RUN_DIR=\"$PWD\"")
 compile -o sbin/lvm.cmirror "$src"/tools/lvm/*.c "${shared[@]}"
 compile -o lib/cmirror/lvm-shell.so -shared -fPIC -fvisibility=hidden \

@@ -98,6 +98,7 @@ void run_begin(struct run *run)
 		run->disks = 1U << pv->dev % DISKS;
 	if (kind == JOB_PROBE) {
 		probe(run, pv->dev);
+		run->behavior.takes_ms += disk_of(pv->dev)->probe_ms;
 	} else if (kind == JOB_TEST_LEGS) {
 		legs_test_each(&node.model, pv, leg_test, run);
 	} else if (kind == JOB_SEARCH) {

@@ -30,6 +30,7 @@ struct disk {
 	enum disk_state state;
 	dev_t dev;			/* modulo DISKS, it is the disk's index */
 	bool queues, is_failing;
+	uint64_t probe_ms;		/* that a probe takes, beyond the usual */
 	struct path_offer offer;
 	uint64_t pathless_ms;		/* since when the ticks have seen it so; 0 = not */
 };

@@ -911,6 +911,33 @@ static void hung_arrays(void)
 	STARTS(METADATA, 200, "0.2 35", "or, only once, when it has hung for long");
 }
 
+static bool is_hidden_at(uint32_t second, const struct disk *wanted)
+{
+	const struct model_vg *vg;
+	const struct model_pv *pv;
+
+	run_until(second);
+	dm_list_iterate_items(vg, &node.model.vgs)
+		dm_list_iterate_items(pv, &vg->pvs)
+			if (pv->dev == wanted->dev)
+				return pv->hide_ms && pv->hide_ms <= node.now_ms;
+	abort();
+}
+
+static void slow_arrays(void)
+{
+	begin(1);
+	disk[1].probe_ms = 1500;
+	OK(!is_hidden_at(20, &disk[1]), "a slow PV stays visible while its leg is in use");
+	leg_fail(mirror, 1);
+	mirror->legs.states.committed = mirror->legs.states.live;
+	mirror->legs.states.offline = leg_bit(1);
+	OK(is_hidden_at(40, &disk[1]), "and counts as missing once that is offline");
+	for (uint32_t i = 0; i < DISKS; i++)
+		disk[i].probe_ms = 1500;
+	OK(!is_hidden_at(60, &disk[1]), "but not if all PVs are as slow");
+}
+
 static void missed_discards(void)
 {
 	struct model_lv lv = { .log.is_synced = true, .legs.set.images = BOTH_LEGS };
@@ -951,6 +978,7 @@ void traces_run(void)
 	unfinished_work();
 	alarms();
 	hung_arrays();
+	slow_arrays();
 	missed_discards();
 	node_stop();
 }

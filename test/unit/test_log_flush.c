@@ -31,7 +31,7 @@ ssize_t pwrite(int fd, const void *buf, size_t nbytes, off_t offset)
 	return (ssize_t)nbytes;
 }
 
-int fsync(int fd)
+int fdatasync(int fd)
 {
 	(void)fd;
 	step_add("flush");

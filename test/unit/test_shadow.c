@@ -121,8 +121,14 @@ static void test_write(const char *text, struct vgtext_pvs *pvs)
 	pvs->pv[2].path = path[0];
 	IS_INT(commit(text, pvs, 60, 0), -ESTALE, "a PV that fails");
 	IS_U64(seqno_on(pvs, 0), 59, "neither is committed anywhere");
+	pvs->pv[2].is_offline = true;
+	OK(!commit(text, pvs, 60, 0) && seqno_on(pvs, 0) == 60, "an offline PV may fail");
+	pvs->pv[2].path = path[2];
+	OK(!commit(text, pvs, 61, 0) && seqno_on(pvs, 2) == 61, "or else gets the text");
+	pvs->pv[2].path = path[0];
+	pvs->pv[2].is_offline = false;
 	pvs->pv[2].is_flagged = true;
-	OK(!commit(text, pvs, 60, 0) && seqno_on(pvs, 0) == 60, "a flagged PV may fail");
+	OK(!commit(text, pvs, 62, 0) && seqno_on(pvs, 0) == 62, "a flagged PV may fail");
 }
 
 int main(void)

@@ -13,7 +13,6 @@
 
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/lvm/hung_devices.h"
 
 /* CMLVM_LINKS of tools/Makefile.in, then those without a link; see test/build/lvm.sh. */
 static const char *const cmlvm_commands[] = {
@@ -57,10 +56,8 @@ bool dispatch_is_for_cmlvm(char *const *argv)
 	return !holds((const char *const *)argv, "--autoactivation") || !is_absent(LVMLOCKD_SOCKET);
 }
 
-[[noreturn]] static void exec_or_exit(const char *path, char *const *argv)
+[[noreturn]] static void exec_failed(const char *path)
 {
-	lvm_plain_set_inherited();
-	(void)execv(path, argv);
 	(void)fprintf(stderr, "  Cannot run %s: %s.\n", path, strerror(errno));
 	_exit(LVM_CANNOT_RUN);
 }
@@ -88,15 +85,18 @@ void dispatch_exec_plain(char **argv)
 	}
 	if (!strcmp(argv[0], LVM_PLAIN_NAME))
 		argv[0] = (char *)LVM_NAME; /* LVM takes any other name for a command */
-	hung_devices_hide();
-	exec_or_exit(path, argv);
+	lvm_plain_set_inherited();
+	lvm_plain_exec(argv);
+	exec_failed(path);
 }
 
 void dispatch_exec(char **argv)
 {
-	if (dispatch_is_for_cmlvm(argv))
-		exec_or_exit(CMLVM_PATH, strcmp(argv[0], LVM_PLAIN_NAME) ? argv + 1 : argv);
-	dispatch_exec_plain(argv);
+	if (!dispatch_is_for_cmlvm(argv))
+		dispatch_exec_plain(argv);
+	lvm_plain_set_inherited();
+	(void)execv(CMLVM_PATH, strcmp(argv[0], LVM_PLAIN_NAME) ? argv + 1 : argv);
+	exec_failed(CMLVM_PATH);
 }
 
 /* As in system(3), an interrupt is for the command, which may have a change to complete. */

@@ -8,9 +8,6 @@
 #ifndef LVM_SHELL_H
 #define LVM_SHELL_H
 
-#include "lib/daemon/paths.h"
-
-#define SHELL_LIBRARY CM_SBIN_DIR "/../lib/cmirror/lvm-shell.so"
 #define SHELL_PROGRAM_VARIABLE "CMIRROR_SHELL_PROGRAM"
 
 /* @argv holds only LVM_NAME or LVM_PLAIN_NAME. Returns only after an error, with the exit code. */

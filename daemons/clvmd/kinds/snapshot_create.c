@@ -17,6 +17,7 @@
 #include "lib/edit/mir_add_snapshot.h"
 #include "lib/edit/mir_store.h"
 #include "lib/format/snap_store.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/metadata/pv_arrays.h"
 #include "lib/metadata/snapshot_set.h"
 #include "lib/mirror/offline_pvs.h"
@@ -35,7 +36,8 @@ static int header_zero(const struct mir_sub *store, struct cm_errmsg *err)
 		r = bdev_open(area->pv_device, O_WRONLY | O_DIRECT | O_DSYNC, &fd, err);
 	if (r)
 		return r;
-	if (pwrite(fd, zeroes, sizeof(zeroes), (off_t)(area->off_sect * 512)) != sizeof(zeroes)) {
+	if (guarded_pwrite(fd, zeroes, sizeof(zeroes), (off_t)(area->off_sect * 512)) !=
+	    sizeof(zeroes)) {
 		cm_err_set(err, "cannot write to %s: %s", area->pv_device, cm_strerror(-errno));
 		r = -EIO;
 	}

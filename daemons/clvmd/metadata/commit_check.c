@@ -20,6 +20,9 @@
 #include "lib/metadata/vgtext_write.h"
 #include "lib/mirror/rollback.h"
 
+/* Longer than the I/O deadline, because a command that is killed cannot give up its write. */
+#define COMMIT_WAIT_S 300
+
 /* Leaves *@highest_seqno alone if there is nothing to ask. */
 static int verdict(const struct metadata_view *view, unsigned int flags, uint64_t *highest_seqno,
 		   struct cm_errmsg *err)
@@ -122,7 +125,7 @@ static int copy_commit(struct metadata_view *view, const struct metadata_copy *c
 
 	if (r)
 		return r;
-	r = lvm_cmd_run((char *const *)argv, WORK_TEXT_WAIT_S, NULL, err);
+	r = lvm_cmd_run((char *const *)argv, COMMIT_WAIT_S, NULL, err);
 	(void)metadata_copies_read(&view->copies);
 	if (r || chosen->seqno > seqno)
 		return r;
@@ -228,7 +231,7 @@ static int rollbacks_tag_by_lvm(struct metadata_view *view, struct cm_errmsg *er
 	}
 	if (!r) {
 		memcpy((void *)argv, (const void *)head, sizeof(head));
-		r = lvm_cmd_run((char *const *)argv, WORK_TEXT_WAIT_S, NULL, err);
+		r = lvm_cmd_run((char *const *)argv, COMMIT_WAIT_S, NULL, err);
 		commit_check_end(view);
 	}
 	free((void *)argv);

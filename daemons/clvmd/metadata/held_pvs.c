@@ -95,3 +95,15 @@ int held_pvs_check_scanned(const char *vg, const char *text, enum extent_use use
 	free(stored);
 	return r;
 }
+
+int held_pvs_check_commit(const struct metadata_view *view, struct cm_errmsg *err)
+{
+	const struct metadata_copy *copy, *end = view->copies.copy + view->copies.count;
+
+	if (!view->lacks_pv || !view->newest || !may_have_holds(view->newest->text))
+		return 0;
+	for (copy = view->copies.copy; copy < end; copy++)
+		if (copy->text && pv_hold_check(view->vg, copy->uuid, err) != -EBUSY)
+			return 0;
+	return -EBUSY;
+}

@@ -54,7 +54,7 @@ static void *flush_run(void *arg)
 	if (!flush)
 		_exit(1);
 	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++) {
-		if (vgtext_pv_is_absent(pv) || pvlist_is_suspended(pv->path))
+		if (!vgtext_pv_is_in_service(pv) || pvlist_is_suspended(pv->path))
 			continue;
 		flush[count] = (struct flush){ .pv = pv, .deadline_ms = deadline_ms };
 		if (pthread_create(&flush[count].thread, NULL, flush_run, &flush[count]))

@@ -6,8 +6,8 @@
 #include "lib/metadata/vgtext.h"
 
 /*
- * Flushes the present @pvs (may be NULL) in parallel, waits up to 2 s, and logs a failure. A late
- * flush goes on in a child that holds no lock of the caller; its PV is skipped until it ends.
+ * Flushes the @pvs in service (may be NULL) in parallel, waits up to 2 s, and logs a failure. A
+ * late flush goes on in a child that holds no lock of the caller; its PV is skipped until it ends.
  */
 void timed_flush(const struct vgtext_pvs *pvs);
 

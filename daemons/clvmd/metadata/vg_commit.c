@@ -41,7 +41,8 @@ static int steps_begin(const struct commit *commit, struct cm_errmsg *err)
 		    (commit->view ? held_pvs_check : held_pvs_check_scanned)
 			(commit->vg, text_of(commit), commit->use, err);
 	if (!r && commit->view)
-		r = commit_check_begin(commit->view, commit->flags, err);
+		r = held_pvs_check_commit(commit->view, err) ?:
+		    commit_check_begin(commit->view, commit->flags, err);
 	if (r >= 0 && commit->use && text_of(commit))
 		free(discards_issue(text_of(commit), commit->vg, commit->pvs));
 	return r;

@@ -10,6 +10,7 @@
 
 #include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/commit_check.h"
+#include "daemons/clvmd/metadata/held_pvs.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/transaction.h"
 #include "lib/metadata/vgtext_write.h"
@@ -40,6 +41,10 @@ static int texts_commit(struct metadata_view *view, const struct vgtext_pvs *pvs
 	int r = 0;
 
 	(void)metadata_view_refresh(view);
+	/* A late write can bring an older text back, which would then pass for a restore. */
+	if (is_uniform(view) &&
+	    held_pvs_check(view->vg, view->newest->text, EXTENTS_REMOVE, err) == -EBUSY)
+		return 0;
 	for (int confirms = 0; !r && confirms <= 1 && is_uniform(view); confirms++) {
 		char *text = confirms ? checkpoint_next_text(view->newest, true) : first_text(view);
 

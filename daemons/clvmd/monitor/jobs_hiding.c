@@ -14,10 +14,12 @@
 #include "base/file.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/monitor/jobs.h"
+#include "lib/activate/guard.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/disk_watch.h"
 #include "lib/device/pv_binding.h"
 #include "lib/device/pv_mark.h"
+#include "lib/lvm/guarded_io.h"
 #include "lib/lvm/hung_devices.h"
 
 #define HIDE_FILE	"hung-pvs"	/* model.hide_ms, for the job that is already running */
@@ -49,6 +51,32 @@ static void watched_publish(const struct model *model)
 	free(devs);
 }
 
+/*
+ * A commit goes on to the other PVs when a write fails. If one of them takes it, the late write can
+ * only leave a copy that is equal, older or damaged. Otherwise it could undo a later commit.
+ */
+static bool may_abandon_writes(const struct model_pv *hung)
+{
+	const struct model_pv *pv;
+
+	if (!hung->vg->lockspace || !hung->vg->deadline_s || !*hung->uuid)
+		return false;
+	dm_list_iterate_items(pv, &hung->vg->pvs)
+		if (pv->dev && !pv->hide_ms && !pv->found.is_unreadable && pv->found.stamp)
+			return true;
+	return false;
+}
+
+static void pv_list(const struct model_pv *pv, uint64_t known_ms)
+{
+	bool with_writes = may_abandon_writes(pv);
+
+	hung_device_set(pv->dev, pv->hide_ms, known_ms);
+	if (with_writes)
+		guard_pv_uuid_set(pv->dev, pv->uuid);
+	guarded_io_abandon(pv->dev, with_writes);
+}
+
 int job_hide_pvs(struct job_run *run)
 {
 	const struct model *model = run->model;
@@ -59,7 +87,7 @@ int job_hide_pvs(struct job_run *run)
 	dm_list_iterate_items(vg, &model->vgs) {
 		dm_list_iterate_items(pv, &vg->pvs) {
 			if (pv->hide_ms)
-				hung_device_set(pv->dev, pv->hide_ms, known_ms);
+				pv_list(pv, known_ms);
 			else if (pv->found_ms)	/* or it may be hidden since before we started */
 				hung_device_clear(pv->dev);
 		}

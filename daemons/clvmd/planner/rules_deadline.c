@@ -11,6 +11,7 @@
 #define HUNG_MS		3000U
 #define SOON_HUNG_MS	1000U	/* with a deadline, commands only wait for such a PV */
 #define LUNS_MS		8000U	/* by then, the array's other LUNs are listed too */
+#define SLOW_MS		1000U	/* a commit makes dozens of requests to each PV */
 #define STUCK_MS	30000U
 #define SCAN_GAP_MS	10000U
 #define WATCHED_MS	5000U
@@ -55,6 +56,18 @@ static bool still_crawls(const struct model_pv *pv)
 {
 	return pv->hide_ms == HIDDEN && pv->vg->deadline_s &&
 	       pv->write_probe.took_ms >= pv->vg->deadline_s * 1000ULL;
+}
+
+/* The probes run in step, so a node that is only busy delays all of them. */
+static bool reads_slowly(const struct model_pv *slow)
+{
+	const struct model_pv *pv;
+
+	dm_list_iterate_items(pv, &slow->vg->pvs)
+		if (pv->dev && !pv->found.is_unreadable && !pv->sum.is_hung && pv->probe.ended_ms &&
+		    pv->probe.took_ms + SLOW_MS <= slow->probe.took_ms)
+			return true;
+	return false;
 }
 
 /* An array can answer reads while writes hang. A commit would find that out under the VG lock. */
@@ -103,6 +116,8 @@ static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, uint32_
 	bool is_dropped = pv->area_count ? pv->sum.has_dropped_leg && !pv->sum.has_written_leg :
 					   pv->is_offline;
 
+	if (is_dropped && reads_slowly(pv))
+		return HIDDEN;
 	if (pv->sum.is_hung && (is_dropped || pv->guard.abandoned))
 		return since_ms + LUNS_MS;
 	if (pv->guard.abandoned || still_crawls(pv))

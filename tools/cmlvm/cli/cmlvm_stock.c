@@ -15,7 +15,6 @@
 
 #include "base/file.h"
 #include "base/process.h"
-#include "lib/lvm/hung_devices.h"
 #include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_output.h"
@@ -154,12 +153,9 @@ static bool would_refuse_test(char *const *argv)
 
 static void become_lvm(char *const *argv)
 {
-	const char *path = lvm_plain_path();
-
 	streams_pass_on();
-	hung_devices_hide();
-	execv(path, argv);
-	fprintf(stderr, "  Cannot run lvm %s: %s. Install the package lvm2.\n", path,
+	lvm_plain_exec(argv);
+	fprintf(stderr, "  Cannot run lvm %s: %s. Install the package lvm2.\n", lvm_plain_path(),
 		strerror(errno));
 }
 
@@ -259,9 +255,12 @@ static int run_in_child(const struct args *words)
 	int status = -1;
 	pid_t pid = -1;
 
-	hung_devices_hide();
 	if (out.fd >= 0 && err.fd >= 0)
-		pid = process_spawn(lvm_plain_path(), words->word, how);
+		pid = process_fork(how);
+	if (!pid) {
+		lvm_plain_exec(words->word);
+		_exit(127);
+	}
 	if (pid > 0)
 		(void)TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
 	lines_keep(err, LVM2_LOG_ERROR);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/lvm/preload.h"
 #include "tools/lvm/command_line.h"
 #include "tools/lvm/dispatch.h"
 #include "tools/lvm/preload/dbus_report.h"
@@ -14,19 +15,14 @@ __attribute__((visibility("default"))) char *readline(const char *prompt);
 
 static const char *program = LVM_NAME;
 
-/* The programs that the shell starts must not load this library. */
 __attribute__((constructor)) static void environment_restore(void)
 {
-	const char *preload = getenv("LD_PRELOAD"), *name = getenv(SHELL_PROGRAM_VARIABLE);
-	const char *others = preload ? strchr(preload, ':') : NULL;
+	const char *name = getenv(SHELL_PROGRAM_VARIABLE);
 
 	if (name && !strcmp(name, LVM_PLAIN_NAME))
 		program = LVM_PLAIN_NAME;
 	(void)unsetenv(SHELL_PROGRAM_VARIABLE);
-	if (others && others[1])
-		(void)setenv("LD_PRELOAD", others + 1, 1);
-	else
-		(void)unsetenv("LD_PRELOAD");
+	preload_remove(SHELL_LIBRARY);
 }
 
 /* Returns false for a line that is left to LVM. */
