@@ -45,6 +45,7 @@ stall() { # stall ARRAY NODES MS
 	wait_sync vg/data
 	writers_check 1 /dev/vg/data > /dev/null
 	check_legs vg/data
+	metadata_healed_wait
 	wait_for 90 "good health" on_all cmirrorctl health
 }
 

@@ -19,8 +19,7 @@ array_writes() {
 }
 heals() {
 	legs_wait 'current current'
-	wait_for 60 "the end of the marks" on 1 \
-		'! lvs -o lv_tags,vg_tags vg 2>&1 | grep "cmirror_stale\|cmirror_missing\|WARNING"'
+	metadata_healed_wait
 	wait_for 60 "the end of the holds" on_all '! grep held=1 /proc/cmirror-guard/devices'
 }
 

@@ -42,6 +42,12 @@ deadline_remove() {
 # hidden_wait NODE: until LVM commands there leave a disk out.
 hidden_wait() { wait_for 30 "a hidden PV" on "$1" 'readlink /run/cmirror/hung/* | grep "^1 "'; }
 
+# Until then a PV that has returned has older metadata, and cannot stand in for the other one.
+metadata_healed_wait() {
+	wait_for 60 "the end of the marks" on 1 \
+		'! lvs -o lv_tags,vg_tags vg 2>&1 | grep "cmirror_stale\|cmirror_missing\|WARNING"'
+}
+
 # soon NODE COMMAND...: fails the test, and does not hang with it.
 soon() {
 	bg "$1" soon "${@:2}"
