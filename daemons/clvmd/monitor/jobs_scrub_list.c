@@ -106,9 +106,11 @@ static int mirror_list(const struct model_lv *lv)
 		baseline_remove(lv->dm_uuid);
 	if (alarm_update(lv, &record) < 0)
 		return -EIO;
-	if (!lv->data_dev)
+	if (!lv->data_dev) {	/* an older report can still show its log as active */
 		discards_forget(lv->dm_uuid);
-	if (!lv->data_dev || !lv->log.is_active)	/* the report of the log can be older */
+		return 0;
+	}
+	if (!lv->log.is_active)
 		return 0;
 	return discards_watch(lv->dm_uuid, lv->data_dev, lv_can_miss_discards(lv));
 }
