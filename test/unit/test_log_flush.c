@@ -31,9 +31,9 @@ ssize_t pwrite(int fd, const void *buf, size_t nbytes, off_t offset)
 	return (ssize_t)nbytes;
 }
 
-int fdatasync(int fd)
+int fdatasync(int fildes)
 {
-	(void)fd;
+	(void)fildes;
 	step_add("flush");
 	return 0;
 }
