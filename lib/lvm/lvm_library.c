@@ -22,9 +22,7 @@ static void *symbol_find(const char *name)
 	static void *library;
 
 	/* The first library that has libaio's functions provides them. */
-	if (!library && guarded_io_applies())
-		(void)dlopen(IO_LIBRARY, RTLD_NOW | RTLD_GLOBAL);
-	if (!library)
+	if (!library && (!guarded_io_applies() || dlopen(IO_LIBRARY, RTLD_NOW | RTLD_GLOBAL)))
 		library = dlopen(LIBRARY, RTLD_NOW | RTLD_GLOBAL);
 	return library ? dlsym(library, name) : NULL;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/lvm/lvm_plain.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,8 +33,11 @@ const char *lvm_plain_path(void)
 void lvm_plain_exec(char *const *argv)
 {
 	hung_devices_hide();
-	if (guarded_io_applies())
-		(void)preload_add(IO_LIBRARY);
+	if (guarded_io_applies() && !preload_add(IO_LIBRARY)) {
+		perror("  " IO_LIBRARY);
+		errno = ELIBACC;
+		return;
+	}
 	(void)execv(lvm_plain_path(), argv);
 }
 
