@@ -64,6 +64,7 @@ static bool copy_read(const struct metadata_copies *copies, struct metadata_copy
 	copy->has_other_name = r == CM_E_LVM_OTHER_VG || (stamp && twin < copy &&
 							  twin->has_other_name);
 	copy->is_missing = r != 0;
+	copy->is_damaged = vgtext_is_damage(r);
 	copy->stamp = r ? 0 : stamp;
 	return copy->is_missing != was_missing || copy->stamp != stamp_before;
 }

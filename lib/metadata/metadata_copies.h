@@ -14,6 +14,7 @@ struct metadata_copy {
 	char uuid[MIR_UUID_BYTES];	/* of the PV */
 	char *path;
 	bool is_missing;		/* or unreadable */
+	bool is_damaged;		/* which is why it is unreadable */
 	bool has_other_name;		/* on the PV; any @text has the present name of the VG */
 	uint64_t stamp;			/* equal for equal texts; 0 if it has none */
 	uint64_t seqno;

@@ -30,7 +30,7 @@ struct search {
 	uint32_t text_crc;
 	bool has_older;		/* one was seen that is not the best */
 	bool has_other_name;	/* one has our id, but not our name */
-	bool has_empty_area;
+	bool has_empty_area, has_damage;
 	bool takes_any_name;
 	uint64_t *stamp;	/* not NULL: only the headers are read */
 	struct vgtext_room room;
@@ -42,6 +42,11 @@ static int mda_search(const struct device *dev, const struct pvdev_area *area,
 static int text_read(const struct device *dev, const struct mda *mda, char **out);
 static int text_check(const char *text, struct search *search, uint64_t *seqno);
 
+bool vgtext_is_damage(int error)
+{
+	return error == CM_E_LVM_AREA_CSUM || error == CM_E_LVM_TEXT_CSUM;
+}
+
 static int pvs_search(const struct vgtext_pvs *pvs, struct search *search, struct cm_errmsg *err)
 {
 	struct cm_errmsg one_err;
@@ -52,6 +57,7 @@ static int pvs_search(const struct vgtext_pvs *pvs, struct search *search, struc
 		if (pvs->pv[i].path[0] != '/')
 			continue;
 		one = device_search(&pvs->pv[i], search, &one_err);
+		search->has_damage |= vgtext_is_damage(one);
 		if (one && r == CM_E_LVM_NO_TEXT) {
 			r = one;
 			cm_err_set(err, "volume group %s: %s", search->vg_name, one_err.text);
@@ -101,7 +107,8 @@ int vgtext_survey(const struct vgtext_pvs *pvs, const char *vg_name, const char 
 	free(search.text);
 	if (r)
 		return r;
-	*survey = (struct vgtext_survey){ .has_older = search.has_older || search.has_other_name };
+	*survey = (struct vgtext_survey){ .has_damage = search.has_damage,
+					  .has_older = search.has_older || search.has_other_name };
 	for (uint32_t i = 0; i < committed->count; i++) {
 		const char *path = vgtext_pvs_path(pvs, committed->pv[i].uuid);
 

@@ -119,7 +119,11 @@ struct vgtext_room {
 /* The smallest area in use and the longest text, by the headers that can be read; or zeros. */
 struct vgtext_room vgtext_room(const struct vgtext_pvs *pvs);
 
+/* Does @error of a read mean that a header or its text fails its checksum? */
+bool vgtext_is_damage(int error);
+
 struct vgtext_survey {
+	bool has_damage;
 	bool has_older;		/* some area: lvm commits disk by disk, and may die in between */
 	bool lacks_path;	/* to a physical volume that the newest text does not miss */
 };

@@ -124,6 +124,21 @@ static int target_open(const struct vgtext_pv *pv, struct device *dev, uint8_t *
 	return r;
 }
 
+/* An area with a damaged @header begins anew, at the place that the label gives. */
+static bool area_takes_text(const struct device *dev, const struct pvdev_area *area,
+			    const uint8_t *header, struct mda *mda)
+{
+	int r;
+
+	*mda = (struct mda){ .start_bytes = area->start_bytes, .len_bytes = area->len_bytes,
+			     .text_off = HEADER_BYTES };
+	r = mda_decode(header, dev, mda);
+	if (!vgtext_is_damage(r))
+		return !r;
+	return area->len_bytes > HEADER_BYTES &&
+	       area->len_bytes <= dev->len_bytes - area->start_bytes;
+}
+
 static int target_prepare(const struct vgtext_pv *pv, struct target *target, const char *text)
 {
 	struct pvdev_area area[PVDEV_AREAS_MAX];
@@ -134,10 +149,10 @@ static int target_prepare(const struct vgtext_pv *pv, struct target *target, con
 	if (!r && pvdev_label_areas(head, area, &count))
 		r = CM_E_LVM_LABEL;
 	for (uint32_t i = 0; !r && i < count; i++) {
-		struct mda mda = { .start_bytes = area[i].start_bytes };
+		struct mda mda;
 
-		r = mda_read(&target->dev, mda.start_bytes, head, HEADER_BYTES);
-		if (r || mda_decode(head, &target->dev, &mda))	/* LVM skips such an area too */
+		r = mda_read(&target->dev, area[i].start_bytes, head, HEADER_BYTES);
+		if (r || !area_takes_text(&target->dev, &area[i], head, &mda))
 			continue;
 		r = text_append(&target->dev, &mda, text);
 		if (!r)

@@ -6,10 +6,10 @@
 #include "lib/metadata/vgtext.h"
 
 /*
- * Commits @text to every area in use on the visible PVs. The caller holds the VG lock. As in LVM,
- * the text first goes behind the committed one on all PVs, and then one sector switches each area
- * over. An interruption leaves the old or the new text in each. Flagged and offline PVs come last.
- * They keep the old text if they fail, or are slow.
+ * Commits @text to every used or damaged area on the visible PVs. The caller holds the VG lock. As
+ * in LVM, the text first goes behind the committed one on all PVs, and then one sector switches
+ * each area over. An interruption leaves the old or the new text in each. Flagged and offline PVs
+ * come last. They keep the old text if they fail, or are slow.
  *
  * Returns 0 if a PV has committed it, or with @err -ENOSPC or errors of vgtext_read(), pwrite().
  */

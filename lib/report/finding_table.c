@@ -105,6 +105,8 @@ static const struct {
 	    "if this lasts, check whether its PVs hang or fail there"),
 	ROW(METADATA_UNREADABLE, "metadata-unreadable", CRITICAL, FAULT,
 	    "restore any missing PV, and check the others with pvck"),
+	ROW(METADATA_DAMAGED, "metadata-damaged", WARNING, FAULT,
+	    "if this lasts, check that the PV accepts writes, and run vgck --updatemetadata {vg}"),
 	ROW(METADATA_FORKED, "metadata-forked", CRITICAL, FAULT, OF_ALARM),
 
 	ROW(RESYNCING, "resyncing", WARNING, ROUTINE,

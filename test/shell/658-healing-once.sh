@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # After an outage, each inactive mirror is healed by one node only, and a PV that has missed a
-# commit gets it as soon as it accepts writes again. Healing waits for every current leg.
+# commit gets it as soon as it accepts writes again. A damaged copy is replaced. Healing waits for
+# every current leg.
 # long
 # subjects: arrays metadata
 # rig: pair-arrays
@@ -12,6 +13,7 @@ seqno_on() {
 	on 1 pvck --dump metadata "/dev/mapper/$1" | awk '$1 == "seqno" { print $3; exit }'
 }
 pvs_agree() { [ "$(seqno_on a)" = "$(seqno_on b)" ]; }
+copies_are_whole() { on 1 'for pv in a b; do pvck --dump metadata /dev/mapper/$pv || exit; done'; }
 all_are_marked() { [ "$(on 1 lvs -o lv_tags vg 2>&1 | grep -c cmirror_stale)" = $count ]; }
 activations() { cat "$RIG_DIR"/log/syslog-[12] | grep -c 'vg/once.*activated until' || :; }
 half_is_healing() { grep 'vg/half: activated until' "$RIG_DIR"/log/syslog-[12]; }
@@ -46,6 +48,15 @@ fails pvs_agree
 wait_for 60 'an attempt to commit again' refusals
 array_restore b
 wait_for 30 'the same metadata on both PVs' pvs_agree
+
+echo '== damaged copies, of which LVM notices a text only on the first PV that it reads'
+for damage in 'a header' 'b header' 'a text' 'b text'; do
+	metadata_damage "${damage% *}" "${damage#* }"
+	fails copies_are_whole
+	[ "${damage#* }" = header ] || on 2 'vgchange -qq --addtag x vg && vgchange -qq --deltag x vg'
+	wait_for 30 "the repair of $damage" copies_are_whole
+	wait_for 30 'the same metadata on both PVs' pvs_agree
+done
 
 echo '== healing'
 on 1 "for i in \$(seq $count); do lvcreate -qq -y -m1 --nosync -L 4M -n once\$i vg || exit; done"

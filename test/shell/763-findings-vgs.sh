@@ -7,4 +7,5 @@
 . "$RIG_SRC/test/shell/lib/findings/common.sh"
 . "$RIG_SRC/test/shell/lib/findings/vgs.sh"
 
-findings_run no_vg vg_stopped vg_missing vg_unknown metadata_unreadable metadata_forked
+findings_run no_vg vg_stopped vg_missing vg_unknown metadata_unreadable metadata_damaged \
+	metadata_forked

@@ -95,13 +95,9 @@ static int commit(const char *text, const struct vgtext_pvs *pvs, unsigned int s
 	return r;
 }
 
-static void test_write(const char *text, struct vgtext_pvs *pvs)
+/* Makes files of the first and the third PV. */
+static void pvs_format(const char *text, struct vgtext_pvs *pvs, int fd[3], char path[3][32])
 {
-	static char path[3][32];
-	bool is_atomic = true;
-	char header[512];
-	int fd[3];
-
 	for (uint32_t i = 0; i < 3; i += 2) {
 		fd[i] = memfd_create("pv", MFD_CLOEXEC);
 		(void)snprintf(path[i], sizeof(path[i]), "/proc/self/fd/%d", fd[i]);
@@ -109,6 +105,16 @@ static void test_write(const char *text, struct vgtext_pvs *pvs)
 		OK(!ftruncate(fd[i], FILE_BYTES) &&
 		   !vgtext_format(fd[i], FILE_BYTES, pvs->pv[i].uuid, text), "a PV");
 	}
+}
+
+static void test_write(const char *text, struct vgtext_pvs *pvs)
+{
+	static char path[3][32];
+	bool is_atomic = true;
+	char header[512];
+	int fd[3];
+
+	pvs_format(text, pvs, fd, path);
 	/* The old header, put back, is what a crash before the last write leaves. */
 	for (unsigned int seqno = 15; seqno < 60; seqno++)
 		is_atomic &= pread(fd[0], header, 512, HEADER_OFF) == 512 &&
@@ -131,6 +137,52 @@ static void test_write(const char *text, struct vgtext_pvs *pvs)
 	OK(!commit(text, pvs, 62, 0) && seqno_on(pvs, 0) == 62, "a flagged PV may fail");
 }
 
+/* @mask has a bit for each copy that is to count as damaged. */
+static void damage_check(const struct vgtext_pvs *pvs, uint32_t mask, const char *what)
+{
+	struct metadata_copies copies = { .vg_name = VG, .vg_uuid = pvs->vg_uuid };
+	struct vgtext_survey survey = {};
+	uint32_t damaged = 0;
+
+	for (uint32_t i = 0; i < pvs->count; i++)
+		if (metadata_copies_add(&copies, pvs->pv[i].uuid, pvs->pv[i].path))
+			abort();
+	(void)metadata_copies_read(&copies);
+	for (uint32_t i = 0; i < pvs->count; i++)
+		damaged |= (uint32_t)copies.copy[i].is_damaged << i;
+	OK(!vgtext_survey(pvs, VG, pvs->vg_uuid, &survey, &err) && survey.has_damage == !!mask &&
+	   damaged == mask, "%s", what);
+	metadata_copies_free(&copies);
+}
+
+static void test_damage(const char *text, struct vgtext_pvs *pvs)
+{
+	static const struct {
+		const char *what;
+		off_t off;
+		size_t bytes;
+	} damage[] = {
+		{ "a byte of the header", HEADER_OFF + 32, 1 },
+		{ "a header of zeros", HEADER_OFF, 512 },
+		{ "a sector of the text", HEADER_OFF + 1024, 512 },
+		{ "an area of zeros", HEADER_OFF, FILE_BYTES - HEADER_OFF },
+	};
+	static const char zeros[FILE_BYTES];
+	static char path[3][32];
+	int fd[3];
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(damage); i++) {
+		pvs_format(text, pvs, fd, path);
+		damage_check(pvs, 0, "a missing PV is not damaged");
+		if (pwrite(fd[0], damage[i].bytes > 1 ? zeros : "x", damage[i].bytes,
+			   damage[i].off) < 0)
+			abort();
+		damage_check(pvs, 1, damage[i].what);
+		OK(!commit(text, pvs, 15, 0) && seqno_on(pvs, 0) == 15, "a commit replaces it");
+		damage_check(pvs, 0, "and leaves no damage");
+	}
+}
+
 int main(void)
 {
 	char *text = metadata_load("vg-new-mirror.txt");
@@ -141,6 +193,7 @@ int main(void)
 	pvs->pv[1].path = "[unknown]";
 	test_move(text, pvs);
 	test_check(text, pvs);
+	test_damage(text, pvs);
 	test_write(text, pvs);
 	vgtext_pvs_free(pvs);
 	free(text);

@@ -173,6 +173,25 @@ static int former_names_replace(const struct metadata_view *view, struct cm_errm
 	return r;
 }
 
+/* Nor does it commit to a damaged area. A PV that refuses the write does not bar the others. */
+static void damaged_copies_replace(struct metadata_view *view)
+{
+	for (uint32_t i = 0; i < view->copies.count; i++) {
+		const struct metadata_copy *copy = &view->copies.copy[i];
+		struct cm_errmsg err;
+
+		if (!copy->is_damaged || !metadata_has_id(view->newest->text, copy->uuid))
+			continue;
+		if (copy_write(copy, view->newest->text, &err))
+			work_say("log %s: the metadata on %s stays damaged: %s", view->vg,
+				 copy->path, err.text);
+		else
+			work_say("log %s: replaced the damaged metadata on %s", view->vg,
+				 copy->path);
+	}
+	commit_check_end(view);
+}
+
 static bool is_exported(const struct metadata_view *view)
 {
 	struct cm_errmsg ignored;
@@ -266,6 +285,8 @@ int commit_check_begin(struct metadata_view *view, unsigned int flags, struct cm
 		r = rollbacks_record(view, err);
 	if (!r && is_behind && view->newest)
 		r = commit_check_supersede(view, view->newest, highest_seqno, err);
+	if (!r && view->has_damaged)
+		damaged_copies_replace(view);
 	return r ? r : has_rollback || is_behind;
 }
 

@@ -32,7 +32,7 @@ static void view_evaluate(struct metadata_view *view)
 
 	view->newest = metadata_copies_newest(&view->copies);
 	view->fork = metadata_copies_fork(&view->copies, metadata_witness_read(view->vg_uuid).base);
-	view->has_older = view->has_former_name = view->has_other_pvs = false;
+	view->has_older = view->has_damaged = view->has_former_name = view->has_other_pvs = false;
 	view->lacks_pv = view->lacks_written_pv = true;
 	if (!view->newest || vgtext_pvs_from_text(view->newest->text, view->vg, &listed, &ignored))
 		return;
@@ -45,6 +45,7 @@ static void view_evaluate(struct metadata_view *view)
 			view->has_older |= copy->text && copy->stamp != view->newest->stamp;
 			view->has_former_name |= copy->has_other_name;
 		} else {
+			view->has_damaged |= copy && copy->is_damaged;
 			view->lacks_pv = true;
 			view->lacks_written_pv |= *pv->path == '/';
 		}

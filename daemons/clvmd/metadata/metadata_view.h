@@ -21,7 +21,7 @@ struct metadata_view {
 	/* As of the last read: */
 	const struct metadata_copy *newest, *fork;	/* or NULL */
 	bool lacks_pv, lacks_written_pv;		/* of those that @newest lists */
-	bool has_older;
+	bool has_older, has_damaged;
 	bool has_former_name;	/* such a text is from before a vgrename */
 	struct checkpoint checkpoint;
 	bool has_other_pvs;				/* than when it was opened */

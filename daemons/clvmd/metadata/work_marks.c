@@ -27,7 +27,7 @@
 #define BATCH_MIN 4U	/* LVs; fewer are quicker by lvchange */
 
 static char *planned_text;
-static bool has_new_rollback;	/* which the commit check will record */
+static bool needs_check;	/* the commit check has a PV to tag or to repair */
 
 static bool lacks_pv(const struct vgtext_pvs *pvs)
 {
@@ -90,10 +90,11 @@ static int plan_from_text(const struct work *w, const char *text, bool may_hide,
 		r = vgtext_pvs_from_text(on_disk, w->vg, &committed, err);
 	if (!r)
 		r = vgtext_survey(w->pvs, w->vg, w->pvs->vg_uuid, &survey, err);
-	if (!r && survey.has_older)
+	if (!r && (survey.has_older || survey.has_damage))
 		r = metadata_view_open(&view, w->vg, w->pvs, err);
 	checkpoint_peers_ask(&view);
-	has_new_rollback = metadata_view_rolled_back(&view, true) || view.has_former_name;
+	needs_check = metadata_view_rolled_back(&view, true) || view.has_former_name ||
+		      view.has_damaged;
 	if (!r) {
 		marks_running_read(w->vg, &running);
 		r = stale_plan_make(&(struct stale_input){
@@ -213,7 +214,7 @@ static int plan_run(struct work *w, bool may_hide, struct stale_plan *plan, stru
 	int r = plan_read(w, may_hide, plan, err);
 	const struct stale_step *step;
 
-	if (!r && (has_new_rollback || may_be_outdated(w))) {
+	if (!r && (needs_check || may_be_outdated(w))) {
 		r = work_vg_check(err);
 		if (!r)
 			r = plan_read(w, may_hide, plan, err);
@@ -255,7 +256,7 @@ static int marks_prepare(struct work *w, struct cm_errmsg *err)
 	int r = plan_read(w, true, &plan, err);
 	bool is_gone = r == -ENOENT;
 
-	if (!r && (plan.first || ((has_new_rollback || may_be_outdated(w)) && plan.lock_args)))
+	if (!r && (plan.first || ((needs_check || may_be_outdated(w)) && plan.lock_args)))
 		r = marks_commit(w, &plan, err);
 	if (r && !is_gone)
 		work_say(MARKS_LINE_RETRY "%s", err->text);

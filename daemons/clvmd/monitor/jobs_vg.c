@@ -436,8 +436,8 @@ int job_metadata(struct job_run *run)
 	marks_notice_commit(vg->name, vg->uuid, view.newest->text);
 	if (vg->lockspace && (metadata_view_rolled_back(&view, true) || view.has_former_name))
 		marks_notice_rollback(vg->name);
-	if (vg->lockspace && metadata_view_has_torn_commit(&view))
-		marks_notice_torn_commit(vg->name);
+	if (vg->lockspace && (metadata_view_has_torn_commit(&view) || view.has_damaged))
+		marks_notice_bad_copy(vg->name);
 	return lvs_list(run, &view);
 }
 

@@ -215,6 +215,8 @@ void inventory_add_devices(json_t *inventory, const json_t *previous,
 		const struct metadata_copy *copy = metadata_copies_find(copies, DOC_KEY(pv));
 
 		doc_copy(pv, doc_get(known, DOC_KEY(pv)), "ids", "lacks_metadata", NULL);
+		if (copy && copy->is_damaged)
+			doc_set(pv, "damaged_metadata", json_true());
 		if (!copy || copy->is_missing)
 			continue;
 		doc_set_text(pv, "ids", array_ids_of(copy->path).text);

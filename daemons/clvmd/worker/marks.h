@@ -24,8 +24,8 @@ void marks_running_read(const char *vg, struct running_mirrors *running);
 void marks_notice(const char *vg, const char *text);
 /* Likewise if @mir, which has this node's paths and does not run here, lacks a mark. Blocks. */
 void marks_notice_inactive(const struct mir *mir);
-/* Likewise if its last commit has missed a PV. */
-void marks_notice_torn_commit(const char *vg);
+/* Likewise if its last commit has missed a PV, or a copy of its metadata is damaged. */
+void marks_notice_bad_copy(const char *vg);
 /* Likewise for a sign of a restored PV. The next update then reads the logs of all mirrors. */
 void marks_notice_rollback(const char *vg);
 bool marks_suspect_rollback(const char *vg);

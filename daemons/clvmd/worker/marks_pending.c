@@ -89,7 +89,7 @@ void marks_notice_inactive(const struct mir *mir)
 		pending_add(mir->vg_name);
 }
 
-void marks_notice_torn_commit(const char *vg)
+void marks_notice_bad_copy(const char *vg)
 {
 	pending_add(vg);
 }

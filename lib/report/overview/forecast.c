@@ -93,7 +93,8 @@ static void pv_add(struct forecast *f, const char *vg, const char *uuid)
 		uint64_t node = forecast_node(f, DOC_KEY(report));
 		bool is_hung = doc_is(seen, "reach", "hung");
 
-		pv->has_metadata &= !doc_flag(seen, "lacks_metadata");
+		pv->has_metadata &= !doc_flag(seen, "lacks_metadata") &&
+				    !doc_flag(seen, "damaged_metadata");
 		pv->reached_by |= doc_is(seen, "reach", "ok") ? node : 0;
 		pv->unreached_by |= is_hung || doc_is(seen, "reach", "unreachable") ? node : 0;
 		pv->queues_on |= doc_get(doc_get(report, "queueing"), uuid) ? node : 0;

@@ -62,6 +62,9 @@ static void vg_judge(struct merge *merge, const json_t *vg)
 		else if (doc_flag(pv, "marked_missing") && is_ok)
 			vg_problem(merge, FINDING_PV_MARKED_MISSING, vg, device,
 				   merge_key("%s works, but is marked as missing", device).text);
+		if (doc_flag(pv, "damaged_metadata"))
+			vg_problem(merge, FINDING_METADATA_DAMAGED, vg, device,
+				   merge_key("the metadata on %s is damaged", device).text);
 	}
 }
 

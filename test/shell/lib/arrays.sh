@@ -35,6 +35,15 @@ array_bad_sectors() {
 	on_all dmsetup message "$1" 0 enable
 }
 
+# metadata_damage ARRAY header|text: zeroes a sector of its metadata area, whatever the map allows.
+metadata_damage() {
+	local byte=4096
+	[ "$2" = header ] || byte=$((byte + 512 + $(on 1 pvck --dump headers "/dev/mapper/$1" |
+		sed -n 's/^ *mda_header_1.raw_locn\[0\].offset \([0-9]*\).*/\1/p')))
+	on 1 dd if=/dev/zero "of=/dev/ubd$1" seek=$((array_offset + byte / 512)) count=1 \
+		oflag=direct status=none
+}
+
 # array_written_kib ARRAY: by the running nodes since they booted.
 array_written_kib() {
 	on_all "cat /sys/dev/block/\$(stat -Lc %Hr:%Lr /dev/ubd$1)/stat" |

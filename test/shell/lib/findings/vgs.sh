@@ -84,6 +84,17 @@ finding_metadata_unreadable() {
 	second_vg_remove
 }
 
+finding_metadata_damaged() {
+	spare_add
+	array_refuse_writes c
+	metadata_damage c header
+	raised 'the metadata on /dev/mapper/c is damaged'
+	array_restore c
+	follow 1 vgck
+	ended
+	spare_remove
+}
+
 finding_metadata_forked() {
 	on 1 lvchange -an vg/data
 	array_fail b 1
