@@ -234,15 +234,17 @@ static bool is_worth_waiting(const struct cml *log)
 }
 
 /*
- * t0: a write of our slot hangs, and we leave; t1: others merge what is marked there, or take it
- * for clean, and give the slot to somebody else; t2: he marks and writes; t3: ours lands on his
- * marks.
- * So we stay a member until it has ended. The kernel is answered, and the classic area, which may
- * be somebody else's then (L16), is left alone.
+ * A write that hangs could land on the next owner of our slot or lock, and only a member can have
+ * its copy dropped. So we stay one until it has ended. The kernel is answered, and the classic
+ * area, which may be somebody else's then (L16), is left alone.
  */
-static bool may_land(const struct cml *log)
+static bool awaits_write(struct cml *log)
 {
-	return cml_io_has(log, CML_IO_SLOT) || cml_io_late_copies(log);
+	if (!cml_io_has_write(log))
+		return false;
+	log->leave.is_answered = true;
+	stopped_answer(log);
+	return true;
 }
 
 /* Without a seal, the next start would keep only the first leg current. */
@@ -255,11 +257,8 @@ static void drain_pump(struct cml *log)
 {
 	if ((cml_io_busy(log) || is_worth_waiting(log)) && !is_late(log, LEAVE_MAX_MS))
 		return;
-	if (may_land(log)) {
-		log->leave.is_answered = true;
-		stopped_answer(log);
+	if (awaits_write(log))
 		return;
-	}
 	if (!log->leave.is_answered && !log->cfg.is_core && cml_is_whole(log) && is_last(log) &&
 	    !cml_io_busy(log)) {
 		log->leave.is_last = true;
@@ -268,9 +267,8 @@ static void drain_pump(struct cml *log)
 		step_set(log, CML_LEAVE_EXPORT);
 		return;
 	}
-	if (!slot_is_signed_off(log) && !is_late(log, LEAVE_MAX_MS))
-		return;
-	leave_send(log);
+	if ((slot_is_signed_off(log) || is_late(log, LEAVE_MAX_MS)) && !awaits_write(log))
+		leave_send(log);
 }
 
 /* ---- EXPORT ---- */
@@ -302,7 +300,7 @@ static void export_pump(struct cml *log)
 	struct cml_leave *leave = &log->leave;
 	struct cml_io *io;
 
-	while (leave->export_step != EXPORT_DONE) {
+	while (leave->export_step != EXPORT_DONE && !leave->is_answered) {
 		if (leave->export_block == export_size(log)) {
 			if (leave->export_busy)
 				break;
@@ -316,7 +314,8 @@ static void export_pump(struct cml *log)
 		leave->export_busy++;
 		export_submit(log, io, leave->export_block++);
 	}
-	if (leave->export_step == EXPORT_DONE || log->log_failed || is_late(log, LEAVE_MAX_MS))
+	if ((leave->export_step == EXPORT_DONE || log->log_failed || is_late(log, LEAVE_MAX_MS)) &&
+	    !awaits_write(log))
 		leave_send(log);
 }
 

@@ -127,6 +127,14 @@ uint32_t cml_io_busy(const struct cml *log)
 	return log->io_busy;
 }
 
+bool cml_io_has_write(const struct cml *log)
+{
+	for (uint32_t i = 0; i < CML_IO_MAX; i++)
+		if (log->io[i].is_used && log->io[i].is_write && log->io[i].kind != CML_IO_TEST)
+			return true;
+	return false;
+}
+
 bool cml_io_has(const struct cml *log, enum cml_io_kind kind)
 {
 	for (uint32_t i = 0; i < CML_IO_MAX; i++)
@@ -370,10 +378,10 @@ void cml_io_done(struct cml *log, uint64_t id, int result)
 		legs_test_done(log, io->arg, result);
 		return;
 	}
-	if (result) {
-		io->failed |= copy;
+	if (result && (!io->failed || !legs_write_may_land(io->error)))
 		io->error = result;
-	}
+	if (result)
+		io->failed |= copy;
 	if (io->pending)
 		return;
 	if (io->is_write)

@@ -414,6 +414,8 @@ enum legs_io_verdict {
 	LEGS_IO_HELD,		/* until those copies are no longer written */
 	LEGS_IO_DROPPED,
 };
+/* Did a guard give up the write that has this @error, or refuse it because of such a write? */
+bool legs_write_may_land(int error);
 enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies, int error);
 
 /* ---- legs_table.c ---- */

@@ -7,6 +7,8 @@
  */
 #include "lib/core/cml_int.h"
 
+#include <errno.h>
+
 /* The last current leg cannot fail, so the log works only if that leg's copy does. */
 static uint32_t probed(const struct cml *log, uint32_t complete)
 {
@@ -52,24 +54,31 @@ uint32_t legs_io_next_read(const struct cml *log, const struct cml_io *io)
 	return left & leg_bit(leg_next(left, 0));
 }
 
+bool legs_write_may_land(int error)
+{
+	return error == -ETIMEDOUT;
+}
+
 enum legs_io_verdict legs_write_failed(struct cml *log, uint32_t copies, int error)
 {
 	struct legs_run *run = &log->legs.run;
-	bool is_opening = log->open.step != CML_OPEN_NONE;
+	bool is_opening = log->open.step != CML_OPEN_NONE, can_lose;
 
 	if (!legs_are_several(log->legs.set.logs))
 		return LEGS_IO_FAILED;
 	if (!is_opening && log->has_tables) /* a joining node already writes its slot */
 		legs_error(log, copies, legs_are_several(copies) ? 0 : error);
-	if (!legs_can_lose(&log->legs.set, &run->states, copies | run->unwritable))
-		return LEGS_IO_FAILED;
-	if (is_opening) {
+	can_lose = legs_can_lose(&log->legs.set, &run->states, copies | run->unwritable);
+	if (can_lose && is_opening) {
 		run->unwritable |= copies;
 		cml_open_again(log);
 		return LEGS_IO_DROPPED;
 	}
+	/* It keeps our slot and our lock until the copy is dropped or has taken the repetition. */
+	if (legs_write_may_land(error))
+		return LEGS_IO_HELD;
 	/* The commit may be waiting for us to release the lock, or to leave. */
-	if (log->log_failed || log->own_drop || log->leave.is_answered)
+	if (!can_lose || log->log_failed || log->own_drop || log->leave.is_answered)
 		return LEGS_IO_FAILED;
 	/* After a yield the copies stay, so a coordinator has to hand over. */
 	return legs_has_yielded(log) && cml_has_other_member(log) ? LEGS_IO_FAILED : LEGS_IO_HELD;

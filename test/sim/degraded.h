@@ -25,6 +25,10 @@ struct guard {
 	uint32_t late_writes;
 	uint64_t gen;			/* in which those were abandoned */
 	bool is_held;
+	bool was_current;		/* when the mirror last ran */
+	bool is_given_up;		/* between two tables, and not reported yet */
+	bool is_cut_off;		/* for that reason */
+	bool has_shared_write;		/* a late one, of a page that the coordinator writes */
 };
 
 /* What one version of LVM's metadata says about the mirror. */
@@ -147,6 +151,7 @@ void storage_split(struct sim *s);
 void stalls_begin(struct sim *s, bool has_deadline);
 void array_stall(struct sim *s, uint32_t leg, uint32_t nodes);	/* and for no others */
 bool array_stalls(const struct sim_node *nd, uint32_t leg);
+bool guard_is_cut_off(const struct sim_node *nd, uint32_t leg);
 bool stalls_keep_requests(struct sim *s);
 void guards_node_fenced(struct sim_node *nd);
 void drained_legs_report(struct sim_node *nd, uint32_t legs);

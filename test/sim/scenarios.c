@@ -607,13 +607,47 @@ static bool stall_and_leave(struct sim *s, uint32_t leg)
 	return pause_s(s, 20);
 }
 
+/* The stall begins as a node writes to the log, while all close it and open it again. */
+static bool stall_in_change(struct sim *s, uint32_t leg)
+{
+	const struct sim_node *nd = &s->node[sim_rand(s, s->node_count)];
+	uint32_t nodes = sim_chance(s, 3) ? ALL_NODES : 1u << nd->nr;
+	bool is_split = nodes != ALL_NODES && sim_chance(s, 2);
+	uint64_t until_us = s->now_us + 3 * US_S;
+
+	s->degraded->has_deadline = true;
+	s->degraded->needless_copies = 0;
+	if (!pause_s(s, 1))
+		return false;
+	for (uint32_t nr = 0; nr < s->node_count; nr++)
+		(void)sim_ctl_suspend_resume(&s->node[nr], true);
+	while (s->now_us < until_us && !(sim_disk_daemon_is_busy(nd) && sim_chance(s, 12)))
+		if (!sim_run_until(s, s->now_us + US_MS))
+			return false;
+	array_stall(s, leg, nodes);
+	if (!is_split)
+		return await(s, ALL_NODES, &drops, leg_bit(leg)) &&
+		       await(s, ALL_NODES, &writes, s->now_us);
+	for_each_leg(other, leg_set_all(&s->set) & ~leg_bit(leg))
+		array_stall(s, other, ALL_NODES & ~nodes);
+	return pause_s(s, sim_between(s, 5, 40));
+}
+
+static bool stall_script(struct sim *s, uint32_t leg)
+{
+	bool has_log_guards = s->opts.client == SIM_TARGET && !s->opts.is_core;
+
+	if (has_log_guards && sim_chance(s, 10))
+		return stall_and_leave(s, leg);
+	if (has_log_guards && sim_chance(s, 3))
+		return stall_in_change(s, leg);
+	return sim_chance(s, 12) ? stall_everywhere(s) : stall_one(s, leg);
+}
+
 static bool stall(struct sim *s, uint32_t leg)
 {
-	bool leaves_early = s->opts.client == SIM_TARGET && sim_chance(s, 10) && !s->opts.is_core;
-
 	stalls_begin(s, !sim_chance(s, 5));
-	if (!(leaves_early ? stall_and_leave(s, leg) :
-	      sim_chance(s, 12) ? stall_everywhere(s) : stall_one(s, leg)))
+	if (!stall_script(s, leg))
 		return false;
 	for_each_leg(nr, leg_set_all(&s->set))
 		array_stall(s, nr, 0);

@@ -489,6 +489,7 @@ enum sim_mutant {
 	X(legs_failed) X(legs_returned) X(legs_rebuilt) X(legs_promoted) X(source_changes) \
 	X(arrays_lost) X(paths_lost) X(arrays_read_only) X(caches_lost) X(arrays_restored) \
 	X(sites_lost) X(splits) X(splits_partitioned) X(flaps) X(rebuilds_failed) X(abandons) \
+	X(writes_given_up) \
 	X(offlines) X(onlines) X(untracked) X(diverged) X(cut_off) X(provisional_records) \
 	X(witness_failures) X(witnesses_delegated) X(clones_refused) \
 	X(degraded_writes) X(degraded_starts) X(refused_stale) X(refused_no_witness) \

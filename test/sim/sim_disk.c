@@ -217,6 +217,8 @@ void sim_disk_submit(struct sim_node *nd, const struct cmn_effect *fx)
 	d->buf = fx->buf;
 	d->hangs = hang;
 	d->result = !hang && fails(nd, d) ? -EIO : 0;
+	if (guard_is_cut_off(nd, d->leg))
+		d->result = -ETIMEDOUT;
 	landing += hang;
 	if (d->is_write)
 		memcpy(d->data, fx->buf, DISK_PAGE_BYTES);

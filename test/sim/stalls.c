@@ -7,8 +7,11 @@
  */
 #include "test/sim/degraded.h"
 
+#include "lib/core/cml_int.h"
+
 #define TICK_US		(250 * US_MS)
 #define DEADLINE_US	(2 * US_S)
+#define UNDROPPED	UINT64_MAX	/* as the generation of late writes */
 
 static struct guard *guard_of(const struct sim_node *nd, uint32_t leg)
 {
@@ -20,7 +23,18 @@ bool array_stalls(const struct sim_node *nd, uint32_t leg)
 	return nd->s->degraded->array[leg].stalled >> nd->nr & 1;
 }
 
+bool guard_is_cut_off(const struct sim_node *nd, uint32_t leg)
+{
+	return guard_of(nd, leg)->is_cut_off;
+}
+
 enum fate { KEEP, CARRY_OUT, ABANDON };
+
+static bool is_own_slot(const struct sim_node *nd, uint64_t off)
+{
+	return nd->log && nd->log->slot != CML_NO_SLOT &&
+	       off == disk_slot_off(&nd->s->geom, nd->log->slot, 0);
+}
 
 /* Returns how many requests the array kept before. */
 static uint32_t kept_settle(struct sim_node *nd, uint32_t leg, enum fate fate)
@@ -32,7 +46,10 @@ static uint32_t kept_settle(struct sim_node *nd, uint32_t leg, enum fate fate)
 		if (!d->is_used || !d->is_kept || d->node != nd->nr || d->leg != leg)
 			continue;
 		count++;
-		guard_of(nd, leg)->late_writes += fate == ABANDON && d->is_write;
+		if (fate == ABANDON && d->is_write && d->off != leg_scratch_off(&s->geom)) {
+			guard_of(nd, leg)->late_writes++;
+			guard_of(nd, leg)->has_shared_write |= !is_own_slot(nd, d->off);
+		}
 		if (fate == ABANDON || (fate == CARRY_OUT && sim_chance(s, odds)))
 			sim_disk_continue(s, d, fate == ABANDON);
 	}
@@ -47,14 +64,31 @@ static uint32_t kept_settle(struct sim_node *nd, uint32_t leg, enum fate fate)
 	return count;
 }
 
+/* Until the leg is dropped, the pages that @nd has given up must stay its own. */
+static bool has_pages_of(const struct sim_node *peer, const struct sim_node *nd, uint32_t leg)
+{
+	if (peer == nd || !cml_is_whole(peer->log))
+		return false;
+	return !nd->log || !cml_is_whole(nd->log) ||
+	       (guard_of(nd, leg)->has_shared_write && peer->log->owns_oos);
+}
+
 /* It could land at any moment, with any contents, so no node may rely on the leg meanwhile. */
 static void late_writes_check(struct sim *s, const struct sim_node *nd, uint32_t leg)
 {
-	for (const struct sim_node *peer = s->node; peer < s->node + s->node_count; peer++)
-		if (peer->is_up && peer->log && peer->legs.states.gen >= guard_of(nd, leg)->gen &&
-		    (peer->legs.states.live & leg_bit(leg)))
+	struct guard *guard = guard_of(nd, leg);
+
+	if (guard->gen == UNDROPPED && nd->log && nd->legs.states.gen &&
+	    !(legs_written(&nd->legs.states) & leg_bit(leg)))
+		guard->gen = nd->legs.states.gen;
+	for (const struct sim_node *peer = s->node; peer < s->node + s->node_count; peer++) {
+		if (!peer->is_up || !peer->log || !(peer->legs.states.live & leg_bit(leg)))
+			continue;
+		if (guard->gen == UNDROPPED ? has_pages_of(peer, nd, leg) :
+					      peer->legs.states.gen >= guard->gen)
 			sim_fail(s, "I34", "node %u uses leg %u, which has late writes of node %u",
 				 peer->nr + 1, leg, nd->nr + 1);
+	}
 }
 
 /* cmirrord goes on without such a write even if no guard abandons it. */
@@ -100,6 +134,36 @@ static void test_overtakes(struct sim *s, uint32_t leg)
 	}
 }
 
+static void requests_abandon(struct sim_node *nd, uint32_t leg, uint64_t gen)
+{
+	struct guard *guard = guard_of(nd, leg);
+	struct sim *s = nd->s;
+
+	if (!guard->is_held && !sim_chance(s, 8))	/* clvmd takes its time */
+		return;
+	guard->is_held = !sim_mutant(s, MUT_ABANDON_UNHELD, 1);
+	if (gen != UNDROPPED || !guard->late_writes)
+		guard->gen = gen;
+	sim_trace(s, nd, "ABANDONS its requests to array %u", leg);
+	sim_mark(s, MARK_abandons);
+	(void)kept_settle(nd, leg, ABANDON);
+	if (gen == UNDROPPED && guard->late_writes)
+		sim_mark(s, MARK_writes_given_up);
+}
+
+static void between_tables_review(struct sim_node *nd, uint32_t leg)
+{
+	struct guard *guard = guard_of(nd, leg);
+	bool has_other = false;
+
+	for_each_leg(nr, legs_prompt(nd) & ~leg_bit(leg) & arrays_with_record(nd->s))
+		has_other |= guard_of(nd, nr)->was_current && !guard_of(nd, nr)->is_given_up;
+	if (has_other && nd->s->now_us > guard->prompt_us + DEADLINE_US)
+		guard->is_given_up = guard->is_cut_off = true;
+	if (guard->is_given_up && kept_settle(nd, leg, KEEP))
+		requests_abandon(nd, leg, UNDROPPED);
+}
+
 static void guard_review(struct sim_mirror *m, uint32_t leg)
 {
 	struct sim_node *nd = m->nd;
@@ -107,6 +171,10 @@ static void guard_review(struct sim_mirror *m, uint32_t leg)
 	uint32_t others = legs_prompt(nd) & ~leg_bit(leg);
 	struct sim *s = nd->s;
 
+	guard->was_current = module_readable(m) & m->km.legs.written & leg_bit(leg);
+	if (guard->is_given_up && (m->km.legs.written & leg_bit(leg)))
+		module_legs_failed(m, leg_bit(leg));
+	guard->is_given_up = false;
 	if (s->now_us > guard->prompt_us + DEADLINE_US && (others & module_readable(m)) &&
 	    (others & m->km.legs.written & arrays_with_record(s))) {
 		if (s->opts.seed % 6 == 0 && array_stalls(nd, leg) &&
@@ -114,16 +182,20 @@ static void guard_review(struct sim_mirror *m, uint32_t leg)
 			test_overtakes(s, leg);
 		module_legs_failed(m, leg_bit(leg));
 	}
-	if (!kept_settle(nd, leg, KEEP) ||
-	    ((m->km.legs.written & leg_bit(leg)) && !sim_mutant(s, MUT_ABANDON_UNDROPPED, 1)))
-		return;
-	if (!guard->is_held && !sim_chance(s, 8))	/* clvmd takes its time */
-		return;
-	guard->is_held = !sim_mutant(s, MUT_ABANDON_UNHELD, 1);
-	guard->gen = nd->legs.states.gen;
-	sim_trace(s, nd, "ABANDONS its requests to array %u", leg);
-	sim_mark(s, MARK_abandons);
-	(void)kept_settle(nd, leg, ABANDON);
+	if (kept_settle(nd, leg, KEEP) &&
+	    (!(m->km.legs.written & leg_bit(leg)) || sim_mutant(s, MUT_ABANDON_UNDROPPED, 1)))
+		requests_abandon(nd, leg, nd->legs.states.gen);
+}
+
+static void mirror_review(struct sim_mirror *m)
+{
+	bool runs = m->km.state == CMIRROR_RUNNING || m->km.state == CMIRROR_PRESUSPENDED;
+
+	for_each_leg(leg, leg_set_all(&m->nd->s->set))
+		if (runs)
+			guard_review(m, leg);
+		else if (m->nd->wants_active && m->km.state != CMIRROR_NEW)
+			between_tables_review(m->nd, leg);
 }
 
 static void array_advance(struct sim_node *nd, uint32_t leg)
@@ -140,7 +212,8 @@ static void array_advance(struct sim_node *nd, uint32_t leg)
 	if (!array_stalls(nd, leg) && sim_chance(s, 6))
 		guard->late_writes /= 2;
 	if (!guard->late_writes && sim_chance(s, 4))
-		guard->is_held = false;
+		guard->is_held = guard->has_shared_write = false;
+	guard->is_cut_off &= guard->is_held || guard->prompt_us < s->now_us;
 }
 
 static void tick_ev(struct sim *s, const struct sim_ev *ev)
@@ -151,10 +224,8 @@ static void tick_ev(struct sim *s, const struct sim_ev *ev)
 
 		for_each_leg(leg, leg_set_all(&s->set))
 			array_advance(nd, leg);
-		if (s->degraded->has_deadline && m && m->is_target &&
-		    (m->km.state == CMIRROR_RUNNING || m->km.state == CMIRROR_PRESUSPENDED))
-			for_each_leg(leg, leg_set_all(&s->set))
-				guard_review(m, leg);
+		if (s->degraded->has_deadline && m && m->is_target)
+			mirror_review(m);
 	}
 	sim_after(s, TICK_US, tick_ev);
 }
