@@ -11,7 +11,7 @@
  *	guard_direct.c	the I/O of LVM and of our programs to the PVs themselves
  *	guard_proc.c	what clvmd reads and sets
  *
- * A device gets only the module's bios and pages, and only its worker can block on it. A request is
+ * A device gets only the module's bios and pages, and only its worker may block on it. A request is
  * abandoned only if its leg has been dropped, and clvmd has taken the hold of its device.
  *
  * cmk_mutex protects all that a device's lock does not. Times are in ticks of the timer, so a
@@ -54,6 +54,7 @@ struct guard_device {
 	struct cmk_bdev bdev;
 	dev_t dev;
 	u32 users;
+	bool honors_nowait;
 	struct workqueue_struct *wq;
 	struct work_struct submit_work, close_work;
 	struct bio_set bios;
@@ -99,6 +100,7 @@ struct guard {
 /* Per-bio data. */
 struct guard_io {
 	struct guard *guard;
+	struct guard_flow *flow;
 };
 
 struct guard_request {
@@ -107,6 +109,7 @@ struct guard_request {
 	struct bio *origin;		/* NULL: a probe, or abandoned */
 	bool is_abandoned;
 	bool is_lengthy;
+	bool is_nowait;			/* its caller has submitted it */
 	bool is_shared;			/* its pages are those of the mirror's copy */
 	u32 bytes;			/* of data */
 	unsigned long submitted_at;
@@ -131,9 +134,10 @@ void guard_device_reap(struct guard_device *device);	/* if nothing needs it any 
 
 /* ---- guard_queue.c ---- */
 void guard_queue_init(struct guard_queue *queue);
-/* Takes @bio, whose sector is that on the stripe's device. Sleeps while its flow is long. */
-void guard_enqueue(struct guard *guard, struct guard_stripe *stripe, struct bio *bio);
+/* Takes @bio, whose sector is that on @device. Sleeps while its flow is long. */
+void guard_enqueue(struct guard_device *device, struct bio *bio);
 /* The rest need the device's lock. After taking bios, the caller wakes queue->turn. */
+void guard_queue_add(struct guard_queue *queue, struct bio *bio);
 struct bio *guard_queue_peek(struct guard_queue *queue);	/* NULL if none is due */
 struct bio *guard_queue_pop(struct guard_queue *queue);		/* what the last peek has found */
 void guard_queue_lengthy_ended(struct guard_queue *queue);
@@ -142,6 +146,8 @@ void guard_queue_take_cut_off(struct guard_queue *queue, struct bio_list *taken)
 /* ---- guard_io.c ---- */
 int guard_io_init(void);	/* once for the module; 0 or -ENOMEM */
 void guard_io_exit(void);
+/* Takes @bio and returns true, if it can be submitted without blocking. */
+bool guard_submit_nowait(struct guard_device *device, struct bio *bio);
 void guard_submit_work(struct work_struct *work);
 /* Fails the waiting I/O of guards that are cut off, and abandons what may be abandoned. */
 void guard_release(struct guard_device *device);

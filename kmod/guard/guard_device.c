@@ -3,6 +3,7 @@
  * guard_device.c - one object for each device below guards. It keeps the device open, and the
  * module loaded, while a table, a request or a hold needs it.
  */
+#include <linux/blk-mq.h>
 #include <linux/module.h>
 #include <linux/slab.h>
 
@@ -28,6 +29,19 @@ static void close_work(struct work_struct *work)
 	device_close(container_of(work, struct guard_device, close_work));
 }
 
+/*
+ * The queue's flag is not enough: MD drops REQ_NOWAIT on the way to its members, device-mapper
+ * inherits the flag from those, and nbd sends in the caller. NVMe over TCP only tries to.
+ */
+static bool honors_nowait(struct block_device *bdev)
+{
+	struct request_queue *queue = bdev_get_queue(bdev);
+
+	return bdev_nowait(bdev) &&
+	       (strstarts(bdev->bd_disk->disk_name, "nvme") ||
+		(queue_is_mq(queue) && !(queue->tag_set->flags & BLK_MQ_F_BLOCKING)));
+}
+
 static struct guard_device *device_open(dev_t dev, u32 deadline_s)
 {
 	struct guard_device *device = kzalloc(sizeof(*device), GFP_KERNEL);
@@ -39,6 +53,7 @@ static struct guard_device *device_open(dev_t dev, u32 deadline_s)
 	}
 	__module_get(THIS_MODULE);
 	device->dev = dev;
+	device->honors_nowait = honors_nowait(cmk_bdev_of(&device->bdev));
 	device->deadline = deadline_s * GUARD_HZ;
 	device->stalled_at = READ_ONCE(guard_ticks) - LONG_AGO;
 	device->overdue_at = device->stalled_at;
@@ -49,7 +64,7 @@ static struct guard_device *device_open(dev_t dev, u32 deadline_s)
 	INIT_WORK(&device->close_work, close_work);
 	/* Unbound, or a real-time task on one processor could stop the I/O of all. */
 	device->wq = alloc_workqueue("cmirror-guard", WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_UNBOUND, 1);
-	/* Only the worker allocates, so the pages of one request are reserve enough. */
+	/* Only the worker waits for memory, so the pages of one request are reserve enough. */
 	if (device->wq && !mempool_init_page_pool(&device->pages, PFN_UP(GUARD_IO_BYTES), 0) &&
 	    !bioset_init(&device->bios, BIO_POOL_SIZE, offsetof(struct guard_request, bio),
 			 BIOSET_NEED_BVECS))

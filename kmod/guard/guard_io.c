@@ -5,9 +5,14 @@
  *
  * The worker never sleeps while it alone knows of a caller's bio. So whatever it blocks on, each
  * such bio is in device->queue or belongs to a submitted request, where guard_release() finds it.
+ *
+ * A caller submits its own bio if the device promises not to block it (REQ_NOWAIT). A bio that the
+ * device then declines goes to the worker.
  */
+#include <linux/blk-cgroup.h>
 #include <linux/mm.h>
 
+#include "compat/gfp.h"
 #include "compat/workqueue.h"
 #include "guard/guard.h"
 #include "mirror/target.h"
@@ -50,15 +55,15 @@ static bool has_budget(const struct guard_device *device)
 /* ---- requests ---- */
 
 /* Adds up to @bytes. Larger blocks take less time to allocate, and for the driver to map. */
-static void memory_add(struct guard_device *device, struct bio *bio, u32 bytes)
+static bool memory_add(struct guard_device *device, struct bio *bio, u32 bytes, gfp_t gfp)
 {
-	struct page *block = bytes < BLOCK_BYTES ? NULL : alloc_pages(BLOCK_GFP, BLOCK_ORDER);
+	struct page *page = bytes < BLOCK_BYTES ? NULL : alloc_pages(BLOCK_GFP, BLOCK_ORDER);
 
-	if (block)
-		__bio_add_page(bio, block, BLOCK_BYTES, 0);
-	else
-		__bio_add_page(bio, mempool_alloc(&device->pages, GFP_NOIO),
-			       min_t(u32, bytes, PAGE_SIZE), 0);
+	bytes = page ? BLOCK_BYTES : min_t(u32, bytes, PAGE_SIZE);
+	page = page ?: mempool_alloc(&device->pages, gfp);
+	if (page)
+		__bio_add_page(bio, page, bytes, 0);
+	return page;
 }
 
 static void memory_share(struct bio *bio, struct bio *origin)
@@ -80,15 +85,21 @@ static void memory_free(const struct guard_request *request, struct page *page)
 		mempool_free(page, &request->device->pages);
 }
 
-static void request_free(struct guard_request *request)
+static void request_dealloc(struct guard_request *request)
 {
-	struct guard_device *device = request->device;
-	unsigned long flags, cost = guard_cost_of(request->bytes);
 	u32 i;
 
 	for (i = 0; i < request->bio.bi_vcnt; i++)
 		memory_free(request, request->bio.bi_io_vec[i].bv_page);
 	bio_put(&request->bio);
+}
+
+static void request_free(struct guard_request *request)
+{
+	struct guard_device *device = request->device;
+	unsigned long flags, cost = guard_cost_of(request->bytes);
+
+	request_dealloc(request);
 	/* The device can be closed after this. */
 	spin_lock_irqsave(&device->lock, flags);
 	if (guard_queue_peek(&device->queue))
@@ -121,6 +132,11 @@ static void finish_work(struct work_struct *work)
 	request_finish(container_of(work, struct guard_request, finish_work));
 }
 
+static bool was_declined(const struct guard_request *request)
+{
+	return request->is_nowait && request->bio.bi_status == BLK_STS_AGAIN;
+}
+
 static void request_end(struct bio *bio)
 {
 	struct guard_request *request = container_of(bio, struct guard_request, bio);
@@ -132,6 +148,10 @@ static void request_end(struct bio *bio)
 	device->abandoned -= request->is_abandoned;
 	if (request->is_lengthy)
 		guard_queue_lengthy_ended(&device->queue);
+	if (request->origin && was_declined(request)) {
+		guard_queue_add(&device->queue, request->origin);
+		request->origin = NULL;
+	}
 	spin_unlock_irqrestore(&device->lock, flags);
 	if (request->bytes > IRQ_COPY_BYTES && has_data_for_caller(request)) {
 		INIT_WORK(&request->finish_work, finish_work);
@@ -141,21 +161,29 @@ static void request_end(struct bio *bio)
 	}
 }
 
-/* A read of the device's first sectors, until request_fill(). */
-static struct guard_request *request_alloc(struct guard_device *device, u32 bytes, bool is_shared)
+/* A read of the device's first sectors, until request_fill(). NULL only if @gfp cannot wait. */
+static struct guard_request *request_alloc(struct guard_device *device, u32 bytes, bool is_shared,
+					   gfp_t gfp)
 {
 	/* A piece of a shared buffer can begin within a page. */
 	struct bio *bio = bio_alloc_bioset(cmk_bdev_of(&device->bdev), PFN_UP(bytes) + is_shared,
-					   REQ_OP_READ, GFP_NOIO, &device->bios);
-	struct guard_request *request = container_of(bio, struct guard_request, bio);
+					   REQ_OP_READ, gfp, &device->bios);
+	struct guard_request *request;
 
+	if (!bio)
+		return NULL;
+	request = container_of(bio, struct guard_request, bio);
 	memset(request, 0, offsetof(struct guard_request, bio));
 	request->device = device;
 	request->bytes = bytes;
 	request->is_shared = is_shared;
 	bio->bi_end_io = request_end;
-	while (!is_shared && bio->bi_iter.bi_size < bytes)
-		memory_add(device, bio, bytes - bio->bi_iter.bi_size);
+	while (!is_shared && bio->bi_iter.bi_size < bytes) {
+		if (!memory_add(device, bio, bytes - bio->bi_iter.bi_size, gfp)) {
+			request_dealloc(request);
+			return NULL;
+		}
+	}
 	return request;
 }
 
@@ -165,20 +193,25 @@ static bool request_fits(const struct guard_request *request, struct bio *origin
 	       is_shareable(origin) == request->is_shared;
 }
 
-/* False if the bio for which it was allocated has been failed meanwhile. */
-static bool request_fill(struct guard_request *request)
+/* NULL if the bio for which @request was allocated has been failed meanwhile. */
+static struct bio *origin_take(const struct guard_request *request)
 {
 	struct guard_device *device = request->device;
-	struct bio *origin, *bio = &request->bio;
+	struct bio *origin;
 
 	spin_lock_irq(&device->lock);
 	origin = guard_queue_peek(&device->queue);
 	origin = origin && request_fits(request, origin) ? guard_queue_pop(&device->queue) : NULL;
 	spin_unlock_irq(&device->lock);
-	if (!origin)
-		return false;
-	if (wq_has_sleeper(&device->queue.turn))
+	if (origin && wq_has_sleeper(&device->queue.turn))
 		wake_up_all(&device->queue.turn);
+	return origin;
+}
+
+static void request_fill(struct guard_request *request, struct bio *origin)
+{
+	struct bio *bio = &request->bio;
+
 	request->origin = origin;
 	request->is_lengthy = guard_is_lengthy(origin);
 	bio->bi_opf = origin->bi_opf & KEPT_FLAGS;
@@ -192,20 +225,68 @@ static bool request_fill(struct guard_request *request)
 		bio_copy_data(bio, origin);
 	else if (request->bytes == GUARD_IO_BYTES)
 		bio->bi_opf |= REQ_NOMERGE;	/* it is copied while the next is being read */
-	return true;
 }
 
-static void request_submit(struct guard_request *request)
+/* Under the device's lock. */
+static void request_list(struct guard_request *request)
 {
 	struct guard_device *device = request->device;
 
-	spin_lock_irq(&device->lock);
 	request->submitted_at = READ_ONCE(guard_ticks);
 	device->submitted_at = request->submitted_at;
 	list_add_tail(&request->list, &device->submitted);
-	spin_unlock_irq(&device->lock);
-	submit_bio_noacct(&request->bio);
 }
+
+/* ---- in the caller ---- */
+
+/* Writeback throttling blocks despite REQ_NOWAIT, but it leaves direct writes alone. */
+static bool cannot_block(const struct guard_device *device, struct bio *origin)
+{
+	blk_opf_t flags = origin->bi_opf & (REQ_SYNC | REQ_IDLE | REQ_PREFLUSH);
+
+	return guard_data_bytes(origin) && device->honors_nowait &&
+	       (bio_op(origin) == REQ_OP_READ || flags == (REQ_SYNC | REQ_IDLE));
+}
+
+/* Bios that wait for the worker go first, so that its turns stay fair. */
+static bool has_room(const struct guard_device *device, struct bio *origin)
+{
+	return list_empty(&device->queue.flows) && has_budget(device) &&
+	       !READ_ONCE(guard_io_of(origin)->guard->is_cut_off);
+}
+
+bool guard_submit_nowait(struct guard_device *device, struct bio *origin)
+{
+	struct guard_request *request;
+	bool is_listed;
+
+	/* This first look needs no lock, because it only saves the copy. */
+	if (!cannot_block(device, origin) || !data_race(has_room(device, origin)))
+		return false;
+	request = request_alloc(device, guard_data_bytes(origin), is_shareable(origin),
+				CMK_GFP_NOWAIT);
+	if (!request)
+		return false;
+	request_fill(request, origin);
+	request->is_nowait = true;
+	request->bio.bi_opf |= REQ_NOWAIT;
+	/* The controllers of other cgroups can block too. */
+	bio_associate_blkg_from_css(&request->bio, blkcg_root_css);
+	spin_lock_irq(&device->lock);
+	is_listed = has_room(device, origin);
+	if (is_listed) {
+		device->used_cost += guard_cost_of(request->bytes);
+		request_list(request);
+	}
+	spin_unlock_irq(&device->lock);
+	if (is_listed)
+		submit_bio_noacct(&request->bio);
+	else
+		request_dealloc(request);
+	return is_listed;
+}
+
+/* ---- in the worker ---- */
 
 /* Returns false if there is nothing to do until a bio comes or ends. */
 static bool submit_next(struct guard_device *device)
@@ -228,11 +309,18 @@ static bool submit_next(struct guard_device *device)
 	spin_unlock_irq(&device->lock);
 	if (!is_due)
 		return false;
-	request = request_alloc(device, bytes, is_shared);
-	if (is_probe || request_fill(request))
-		request_submit(request);
-	else
+	request = request_alloc(device, bytes, is_shared, GFP_NOIO);
+	next = is_probe ? NULL : origin_take(request);
+	if (next) {
+		request_fill(request, next);
+	} else if (!is_probe) {
 		request_free(request);
+		return true;
+	}
+	spin_lock_irq(&device->lock);
+	request_list(request);
+	spin_unlock_irq(&device->lock);
+	submit_bio_noacct(&request->bio);
 	return true;
 }
 

@@ -68,15 +68,24 @@ static void worker_wake(struct guard_device *device, const struct guard_flow *fl
 	plug->is_counted = true;
 }
 
-void guard_enqueue(struct guard *guard, struct guard_stripe *stripe, struct bio *bio)
+void guard_queue_add(struct guard_queue *queue, struct bio *bio)
 {
-	struct guard_device *device = stripe->device;
-	struct guard_flow *flow = guard_is_lengthy(bio) ? &stripe->lengthy : &stripe->ordinary;
+	struct guard_flow *flow = guard_io_of(bio)->flow;
+
+	if (bio_list_empty(&flow->bios))
+		list_add_tail(&flow->list, &queue->flows);
+	flow->queued_cost += guard_cost_of(guard_data_bytes(bio));
+	bio_list_add(&flow->bios, bio);
+}
+
+void guard_enqueue(struct guard_device *device, struct bio *bio)
+{
+	struct guard *guard = guard_io_of(bio)->guard;
+	struct guard_flow *flow = guard_io_of(bio)->flow;
 	blk_status_t status = BLK_STS_OK;
 	unsigned long place;
 	bool must_wait;
 
-	guard_io_of(bio)->guard = guard;
 	spin_lock_irq(&device->lock);
 	place = flow->queued_cost;
 	must_wait = !is_near_turn(flow, place);
@@ -85,10 +94,7 @@ void guard_enqueue(struct guard *guard, struct guard_stripe *stripe, struct bio 
 	} else if (must_wait && bio->bi_opf & REQ_NOWAIT) {
 		status = BLK_STS_AGAIN;
 	} else {
-		if (bio_list_empty(&flow->bios))
-			list_add_tail(&flow->list, &device->queue.flows);
-		flow->queued_cost += guard_cost_of(guard_data_bytes(bio));
-		bio_list_add(&flow->bios, bio);
+		guard_queue_add(&device->queue, bio);
 		worker_wake(device, flow);
 	}
 	spin_unlock_irq(&device->lock);

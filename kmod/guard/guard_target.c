@@ -130,6 +130,7 @@ static int guard_map(struct dm_target *ti, struct bio *bio)
 	struct guard *guard = ti->private;
 	u32 nr = bio_has_data(bio) ? data_accept(guard, bio, sector) :
 				     dm_bio_get_target_bio_nr(bio);
+	struct guard_stripe *stripe = &guard->stripe[nr];
 
 	if (bio_sectors(bio)) {
 		start = stripe_offset(guard, nr, sector);
@@ -138,12 +139,15 @@ static int guard_map(struct dm_target *ti, struct bio *bio)
 			bio_endio(bio);
 			return DM_MAPIO_SUBMITTED;
 		}
-		bio->bi_iter.bi_sector = guard->stripe[nr].start + start;
+		bio->bi_iter.bi_sector = stripe->start + start;
 		bio->bi_iter.bi_size = to_bytes(end - start);
 	}
 	/* After a refused discard, device-mapper looks at this device's limits. */
-	bio_set_dev(bio, guard->stripe[nr].dev->bdev);
-	guard_enqueue(guard, &guard->stripe[nr], bio);
+	bio_set_dev(bio, stripe->dev->bdev);
+	*guard_io_of(bio) = (struct guard_io){
+		guard, guard_is_lengthy(bio) ? &stripe->lengthy : &stripe->ordinary };
+	if (!guard_submit_nowait(stripe->device, bio))
+		guard_enqueue(stripe->device, bio);
 	return DM_MAPIO_SUBMITTED;
 }
 

@@ -84,7 +84,8 @@ static bool is_between_tables(const struct cmk_log *log)
 {
 	if (log->state == CMIRROR_STOPPING || log->state == CMIRROR_STOPPED)
 		return !follows_cluster(log) && cmk_target_of(log)->suspend == SUSPEND_NOFLUSH;
-	return log->state == CMIRROR_RESUMING;
+	/* It opens the next table's log, which may have new copies, before the resume. */
+	return log->state == CMIRROR_NEW ? dm_suspended(log->ti) : log->state == CMIRROR_RESUMING;
 }
 
 typedef void guard_visit_fn(const struct cmk_log *log, u32 leg, struct guard *guard,

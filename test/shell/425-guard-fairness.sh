@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # While one LV is zeroed or discarded, the guards let all I/O of another LV on the same disk
-# through, and the reads of that LV too. Runs in a node.
+# through, and the reads of that LV too. A full disk blocks no caller. Runs in a node.
 # long
 # subjects: module stalls
 set -eu
@@ -43,6 +43,18 @@ for option in -fz -f; do
 	overtakes blkdiscard -fz -l 32k /dev/mapper/other
 	overtakes blkdiscard -f -l 32k /dev/mapper/other
 	wait $bulk
+done
+
+# The disk declines most of these requests, which must neither block their caller nor get lost.
+inflight() { awk '{ print $1 + $2 }' "/sys/block/$(basename "$(realpath "$1")")/inflight"; }
+for direction in write read; do
+	fio --name=x --filename=/dev/mapper/other --ioengine=libaio --direct=1 --iodepth=128 \
+		--rw=$direction --bs=4k --size=4M --zonemode=strided --zonesize=4k --zonerange=32k \
+		--io_size=512k --verify=pattern --verify_pattern=%o --verify_state_save=0 > /dev/null &
+	until (($(inflight /dev/mapper/other) > 64)); do
+		kill -0 $! || die "the full disk has blocked the caller of a $direction"
+	done
+	wait $!
 done
 dmsetup remove --retry reader bulk other
 udevadm settle

@@ -116,7 +116,8 @@ static uint64_t hide_ms_of(struct plan *plan, const struct model_pv *pv, uint32_
 	bool is_dropped = pv->area_count ? pv->sum.has_dropped_leg && !pv->sum.has_written_leg :
 					   pv->is_offline;
 
-	if (is_dropped && reads_slowly(pv))
+	/* A failed leg must be able to return to an array that meets the deadline. */
+	if (is_dropped && !pv->sum.has_failed_leg && reads_slowly(pv))
 		return HIDDEN;
 	if (pv->sum.is_hung && (is_dropped || pv->guard.abandoned))
 		return since_ms + LUNS_MS;
