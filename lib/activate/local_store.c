@@ -50,12 +50,25 @@ static bool target_read(const char *dm_uuid, struct mir_dev queue, struct local_
 	if (!device_find(dm_uuid, "", &info) || !info.has_live_table ||
 	    dmdev_table(dm_uuid, type, params, &len_sect, &ignored))
 		return false;
-	store->is_invalid |= !strcmp(type, "error");
 	if (!strstr(params, middle))
 		return false;
 	store->chunk_sect = (uint32_t)strtoul(strstr(params, middle) + len, NULL, 10);
 	store->size_sect = len_sect;
 	return true;
+}
+
+/* A merging store has no device of its own. Its origin has an error table during a restart. */
+static void other_tables_read(struct local_store *store, struct mir_dev queue)
+{
+	struct dmdev_info info;
+
+	if (device_find(store->dm_uuid, "", &info)) {
+		store->is_invalid = dmdev_is_type(store->dm_uuid, "error");
+	} else if (dmdev_is_type(store->origin_uuid, "error")) {
+		store->is_merging = store->has_merge_failed = true;
+		return;
+	}
+	store->is_merging = target_read(store->origin_uuid, queue, store);
 }
 
 static void state_read(struct local_store *store)
@@ -72,7 +85,7 @@ static void state_read(struct local_store *store)
 		store->is_full = strstr(status, "full");
 	}
 	if (!target_read(store->dm_uuid, queue.dev, store))
-		store->is_merging = target_read(store->origin_uuid, queue.dev, store);
+		other_tables_read(store, queue.dev);
 	store->is_held = !path.has_path && (path.queues || store->is_merging);
 	store->is_invalid |= !path.has_path && !store->is_held;
 }

@@ -115,7 +115,8 @@ void report_snapshot_fill_local(struct report_snapshot *snapshot, const struct l
 		problem = "its store is full or has failed";
 	} else if (store->is_held || store->has_merge_failed) {
 		snapshot->health = SNAPSHOT_HEALTH_STORE_FAILED;
-		problem = store->has_merge_failed ? "its merge has stopped until a new activation" :
+		problem = store->has_merge_failed ?
+			  "its merge waits until the origin works and is closed" :
 			  store->is_merging ? "its merge waits for the store" : "its store fails";
 	} else if (store->is_full || report_snapshot_fill_level(snapshot)) {
 		snapshot->health = SNAPSHOT_HEALTH_FILLING;

@@ -475,6 +475,9 @@ static void local_stores(void)
 	STARTS(END_MERGE, 26, "", "not before the merge is complete");
 	mirror->store.is_merged = true;
 	STARTS(END_MERGE, 28, "27 28", "then until the snapshot is gone");
+	STARTS(RESTART_MERGE, 30, "", "not for a merge that runs");
+	mirror->store.has_merge_failed = true;
+	STARTS(RESTART_MERGE, 45, "31 41.1", "every ten seconds while it has failed");
 
 	begin(1);
 	volume_fill_store(mirror, 0);
@@ -936,6 +939,12 @@ static void slow_arrays(void)
 	for (uint32_t i = 0; i < DISKS; i++)
 		disk[i].probe_ms = 1500;
 	OK(!is_hidden_at(60, &disk[1]), "but not if all PVs are as slow");
+
+	begin(1);
+	disk[1].probe_ms = 1500;
+	leg_fail(mirror, 1);
+	mirror->legs.states.committed = mirror->legs.states.live;
+	OK(!is_hidden_at(20, &disk[1]), "nor if its leg has failed, which must be able to return");
 }
 
 static void missed_discards(void)

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # A merge from a mirrored store continues without either array, clvmd finishes one on an inactive
-# LV, and only a write that has waited costs an unmirrored snapshot.
+# LV or after an error, and only a write that has waited costs an unmirrored snapshot.
 # long
 # subjects: snapshots
 # rig: pair-arrays --script-time 1800
@@ -82,6 +82,38 @@ for driver in cluster local; do
 	on 1 lvremove -y vg/snap
 	[ $driver = cluster ] || on 1 csnapd
 	all_healed
+done
+
+for case in 'array_fail' 'array_refuse_writes killed' 'array_fail dismantled'; do
+	read -r fault restart <<< "$case"
+	echo "== a linear origin during its merge: $case"
+	on 1 lvcreate -y -asy -L 8M -n linear vg $pv/b
+	on 1 lvcreate -s -m0 -L 12M -n snap vg/linear $pv/a
+	sum=$(half_sum_of snap)
+	scatter linear
+	array_slow b 200
+	on 1 lvconvert --merge -b vg/snap
+	bg 1 user 'exec < /dev/vg/linear; until [ -e /host/close ]; do sleep 0.2; done'
+	"$fault" b
+	wait_for 30 "the end of the merge" health_says 'origin works and is closed'
+	array_restore b
+	sleep 12	# the monitor tries every 10 s
+	health_says 'origin works and is closed'
+	fails on 1 lvremove -y vg/snap
+	# A restart that is killed leaves such a table.
+	[ -z "$restart" ] || on 1 dmsetup wipe_table --noflush --nolockfs vg-linear
+	[ "$restart" != dismantled ] || on 1 dmsetup remove --retry vg-linear-real
+	touch "$RIG_DIR/close"
+	bg_wait user
+	rm "$RIG_DIR/close"
+	if [ "$restart" = dismantled ]; then
+		wait_for 30 "the advice" grep -q 'its merge, deactivate' "$RIG_DIR/log/syslog-1"
+		on 1 'lvchange -y -an vg/linear && lvchange -y -aey vg/linear'
+	fi
+	wait_for 90 "the merge" is_gone snap
+	same "$(half_sum_of linear)" "$sum" "the origin"
+	all_healed
+	on 1 lvremove -y vg/linear
 done
 
 echo "== an inactive linear origin"

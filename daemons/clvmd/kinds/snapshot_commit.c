@@ -86,6 +86,8 @@ static int merge_check(const struct work *w, struct cm_errmsg *err)
 		   w->vg, w->lv, !stack_merging(w->mir) ?
 		   "close the origin, and start the merge with lvchange --refresh on its node" :
 		   !is_stuck ? "wait until that has finished" :
+		   store.has_merge_failed ? "restore the origin's PVs and close it, or give up the "
+					    "merge with lvremove -ff of the snapshot" :
 		   "bring its store back, or give up the merge with lvremove -ff of the snapshot");
 	return -EBUSY;
 }

@@ -69,6 +69,9 @@ void local_store_open_reserve(const char *snapshot);
 void local_reserves_open(const char *origin);
 /* Restarts the timer with which the kernel may limit the queueing of multipath maps. */
 void local_store_keep_queueing(const char *snapshot);
+/* For the closed origin @mir, whose merge has failed. The caller has its lock file. */
+int local_merge_restart(const struct mir *mir, uint32_t *cookie,
+			struct cm_errmsg *err) CM_MUST_CHECK;
 /* Retries it. -ENODEV while a PV is missing. */
 int local_store_retry(const struct mir_snapshot *snapshot, uint32_t *cookie,
 		      struct cm_errmsg *err) CM_MUST_CHECK;

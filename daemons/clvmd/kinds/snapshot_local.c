@@ -346,6 +346,38 @@ static int merge_start(const struct stack *stack, struct cm_errmsg *err)
 	return device_start(stack, NULL, &target, err);
 }
 
+/*
+ * dm-snapshot stops a merge at an error of the origin, and takes no second table for it. Another
+ * table therefore comes in between, which makes the kernel read the store again.
+ */
+int local_merge_restart(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err)
+{
+	const struct stack stack = { .mir = mir, .merging = stack_merging(mir), .cookie = cookie };
+	struct dmdev_target target = { 0, mir->len_sect, "error", "" };
+	const struct dmdev_create origin = {
+		.dm_name = mir->dm_name, .dm_uuid = mir->dm_uuid, .is_read_only = mir->is_read_only,
+		.target_count = 1, .target = &target, .cookie = cookie,
+	};
+	const struct data_device data = data_device_of(mir->dm_uuid);
+	char line[LINE_BYTES];
+	int r;
+
+	/* An error table does not hold the layer, without which the origin would map itself. */
+	if (!data_device_is_layer(&data)) {
+		cm_err_set(err, "to continue its merge, deactivate %s/%s", mir->vg_name,
+			   mir->lv_name);
+		return -ENODEV;
+	}
+	r = line_prepare(&stack, stack.merging, line, err) ?: dmdev_swap(&origin, err);
+	if (r)
+		return r;
+	target = (struct dmdev_target){ 0, mir->len_sect, "snapshot-merge", line };
+	local_reserves_open(mir->dm_uuid);
+	r = dmdev_swap(&origin, err);
+	reserves_close(&stack);
+	return r;
+}
+
 /* The origin preserves only the snapshots that have a device, so those come first. */
 static int origin_start(const struct stack *stack, struct cm_errmsg *err)
 {

@@ -39,7 +39,7 @@ job_fn job_eviction;						/* jobs_eviction.c */
 job_fn job_shared_vgs;						/* jobs_lvm.c */
 job_fn job_extend;						/* jobs_extend.c */
 job_fn job_unmount, job_prune, job_relock;			/* jobs_snapshots.c */
-job_fn job_local_stores, job_held_store, job_find_store, job_end_merge;
+job_fn job_local_stores, job_held_store, job_find_store, job_restart_merge, job_end_merge;
 job_fn job_queue_limits;					/* jobs_limits.c */
 job_fn job_guards;							/* jobs_guards.c */
 job_fn job_answer;							/* jobs_answer.c */

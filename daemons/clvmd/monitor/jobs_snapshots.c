@@ -168,6 +168,7 @@ static void status_tell(void *ctx, struct local_store *store)
 	job_tell(store->dm_uuid, (struct fact){ .type = FACT_STORE, .store = {
 		.is_served_here = !store->is_invalid && !store->is_merging,
 		.is_invalid = store->is_invalid, .is_merged = local_store_is_merged(store),
+		.has_merge_failed = store->has_merge_failed,
 		.usage = { .chunk_sect = store->chunk_sect, .origin_sect = store->size_sect,
 			   .store_sect = store->store_sect, .used_sect = store->used_sect,
 			   .is_full = store->is_full && store->store_sect },
@@ -202,6 +203,40 @@ static int origin_read(const struct record *record, struct mir **origin, struct 
 	if (!r)
 		r = mir_any_from_text(text, record->vg, record->lv, origin, err);
 	free(text);
+	return r;
+}
+
+static bool can_merge_again(const struct mir *origin)
+{
+	struct cm_errmsg ignored;
+	struct dmdev_info info;
+
+	return stack_merging(origin) && (!origin->is_plain || mir_sub_is_complete(&origin->self)) &&
+	       !dmdev_info(origin->dm_uuid, &info, &ignored) && !info.open_count;
+}
+
+int job_restart_merge(struct job_run *run)
+{
+	struct local_store store;
+	struct mir *origin = NULL;
+	struct cm_errmsg err;
+	struct record record;
+	int r;
+
+	if (!local_store_read(CLVMD_LOCAL_STORES, run->lv->dm_uuid, &store))
+		return 0;
+	if (record_lock(store.origin_uuid, 0) < 0 || record_read(store.origin_uuid, &record) ||
+	    record_is_changing(&record))
+		return JOB_DEFERRED;
+	local_store_read_status(&store);
+	r = origin_read(&record, &origin, &err);
+	if (!r && store.has_merge_failed && can_merge_again(origin)) {
+		r = local_merge_restart(origin, &run->cookie, &err);
+		cm_err_set(&run->note, "the merge of %s/%s has started again", store.vg, store.lv);
+	}
+	if (r)
+		run->note = err;
+	mir_free(origin);
 	return r;
 }
 

@@ -53,6 +53,7 @@ static const struct {
 	[JOB_GUARDS]	   = { IN_CHILD, job_guards },
 	[JOB_HELD_STORE]   = { IN_CHILD, job_held_store },
 	[JOB_FIND_STORE]   = { IN_CHILD, job_find_store },
+	[JOB_RESTART_MERGE] = { IN_CHILD, job_restart_merge },
 	[JOB_END_MERGE]	   = { IN_CHILD, job_end_merge },
 	[JOB_COMPARE]	   = { IN_CHILD, job_compare },
 	[JOB_HEAL]	   = { IN_CHILD, job_heal },

@@ -22,6 +22,7 @@ const struct job_limits job_limits[JOB_KIND_COUNT] = {
 	[JOB_GUARDS]	   = { "guards",         4,   2,  300,  1,  4 },
 	[JOB_HELD_STORE]   = { "held-store",     4,   5,  300,  2,  8 },
 	[JOB_FIND_STORE]   = { "find-store",     2,   5,  300,  0,  0 },
+	[JOB_RESTART_MERGE] = { "restart-merge", 4,   5,  300,  3, 10 },
 	[JOB_END_MERGE]	   = { "end-merge",      4,   5,  360,  3, 10 },
 	[JOB_COMPARE]	   = { "compare",        4,  60, 1200,  1, 10 },
 	[JOB_HEAL]	   = { "heal",           1, 240,  240,  0,  0 },

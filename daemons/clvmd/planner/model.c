@@ -100,6 +100,7 @@ struct model_lv *model_lv_get(struct model *model, struct model_vg *vg, const ch
 		.prune = JOB_OF(lv, JOB_PRUNE), .relock = JOB_OF(lv, JOB_RELOCK),
 		.queue_limits = JOB_OF(lv, JOB_QUEUE_LIMITS), .guards = JOB_OF(lv, JOB_GUARDS),
 		.held_store = JOB_OF(lv, JOB_HELD_STORE), .end_merge = JOB_OF(lv, JOB_END_MERGE),
+		.restart_merge = JOB_OF(lv, JOB_RESTART_MERGE),
 		.find_store = JOB_OF(lv, JOB_FIND_STORE), .compare = JOB_OF(lv, JOB_COMPARE),
 		.heal = JOB_OF(lv, JOB_HEAL), .end_heal = JOB_OF(lv, JOB_END_HEAL),
 	};

@@ -171,7 +171,7 @@ struct model_lv {
 		bool is_served_here, is_invalid, is_unreadable;
 		uint64_t local_ms;	/* when it was last seen with dm-snapshot, or 0 */
 		uint64_t held_for_ms, held_ms;	/* how long recently, and when last */
-		bool is_held, is_merged;	/* local_store.h */
+		bool is_held, is_merged, has_merge_failed;	/* local_store.h */
 		struct store_usage usage;
 	} store;
 
@@ -206,6 +206,7 @@ struct model_lv {
 	struct pace refresh_pace, heal_pace, rewrite_pace;
 
 	struct job reload, cleanup, rewrite, unmount, prune, relock, held_store, end_merge;
+	struct job restart_merge;
 	struct job queue_limits, guards;
 	struct job heal, end_heal, compare;
 	struct job find_store;

@@ -2,6 +2,7 @@
 /* rules_snapshots.c - what dmeventd does for LVM's snapshots, and the guards against plain LVM. */
 #include "daemons/clvmd/planner/rules.h"
 
+#define MERGE_GAP_MS	10000U	/* each attempt reads the metadata */
 #define REPEAT_MS 3000U
 #define FIND_STORE_MS 5000U
 
@@ -66,6 +67,9 @@ void rule_local_store(struct plan *plan, struct model_lv *lv)
 		(void)job_start_at(&plan->schedule, job, 0);
 	if (lv->store.is_merged && lv->store.seen_ms > lv->end_merge.ended_ms)
 		(void)job_start_at(&plan->schedule, &lv->end_merge, 0);
+	if (lv->store.has_merge_failed && lv->store.seen_ms > lv->restart_merge.ended_ms)
+		(void)job_start_at(&plan->schedule, &lv->restart_merge,
+				   lv->restart_merge.ended_ms + MERGE_GAP_MS);
 }
 
 /*
