@@ -146,8 +146,8 @@ void guard_queue_take_cut_off(struct guard_queue *queue, struct bio_list *taken)
 /* ---- guard_io.c ---- */
 int guard_io_init(void);	/* once for the module; 0 or -ENOMEM */
 void guard_io_exit(void);
-/* Takes @bio and returns true, if it can be submitted without blocking. */
-bool guard_submit_nowait(struct guard_device *device, struct bio *bio);
+/* Takes @origin and returns true, if it can be submitted without blocking. */
+bool guard_submit_nowait(struct guard_device *device, struct bio *origin);
 void guard_submit_work(struct work_struct *work);
 /* Fails the waiting I/O of guards that are cut off, and abandons what may be abandoned. */
 void guard_release(struct guard_device *device);

@@ -285,7 +285,7 @@ int commit_check_begin(struct metadata_view *view, unsigned int flags, struct cm
 		r = rollbacks_record(view, err);
 	if (!r && is_behind && view->newest)
 		r = commit_check_supersede(view, view->newest, highest_seqno, err);
-	if (!r && view->has_damaged)
+	if (!r && view->has_damaged && view->newest)
 		damaged_copies_replace(view);
 	return r ? r : has_rollback || is_behind;
 }
