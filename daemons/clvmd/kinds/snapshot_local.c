@@ -352,7 +352,7 @@ static int merge_start(const struct stack *stack, struct cm_errmsg *err)
  */
 int local_merge_restart(const struct mir *mir, uint32_t *cookie, struct cm_errmsg *err)
 {
-	const struct stack stack = { .mir = mir, .merging = mir->merging, .cookie = cookie };
+	const struct stack stack = { .mir = mir, .merging = stack_merging(mir), .cookie = cookie };
 	struct dmdev_target target = { 0, mir->len_sect, "error", "" };
 	const struct dmdev_create origin = {
 		.dm_name = mir->dm_name, .dm_uuid = mir->dm_uuid, .is_read_only = mir->is_read_only,
@@ -362,6 +362,7 @@ int local_merge_restart(const struct mir *mir, uint32_t *cookie, struct cm_errms
 	char line[LINE_BYTES];
 	int r;
 
+	CM_ASSERT(stack.merging);
 	/* An error table does not hold the layer, without which the origin would map itself. */
 	if (!data_device_is_layer(&data)) {
 		cm_err_set(err, "to continue its merge, deactivate %s/%s", mir->vg_name,
