@@ -944,6 +944,9 @@ static void slow_arrays(void)
 	disk[1].probe_ms = 1500;
 	leg_fail(mirror, 1);
 	mirror->legs.states.committed = mirror->legs.states.live;
+	mirror->has_bad_leg = true;
+	run_until(10);
+	dm_list_item(dm_list_first(&node.model.vgs), struct model_vg)->deadline_s = 40;
 	OK(!is_hidden_at(20, &disk[1]), "nor if its leg has failed, which must be able to return");
 }
 

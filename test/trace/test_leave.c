@@ -238,9 +238,24 @@ static const char under_way[] =
 	"> 1 reply POSTSUSPEND 0\n"
 	"disk 1\n"
 	"> 1 write sb1\n"
-	"> 1 send LEAVE\n"
 	"disk 1\n"
-	"> 1 disown\n";
+	"> 1 write sb0\n"
+	"disk 1\n"
+	"> 1 disown\n"
+	"> 1 send LEAVE\n";
+
+/* Only a member can have a copy dropped. The classic area may be plain LVM's by then (L16). */
+static const char export_under_way[] =
+	WRITTEN SUSPENDS
+	"flushed 1\n"
+	"> 1 write slot0\n"
+	"disk 1\n"
+	"> 1 write classic\n"
+	"wait 10000\n"
+	"> 1 reply POSTSUSPEND 0\n"
+	"disk 1\n"
+	"> 1 disown\n"
+	"> 1 send LEAVE\n";
 
 /* Nor does anybody hear that we have left, while we write out-of-sync bits. */
 static const char out_of_sync_under_way[] =
@@ -276,6 +291,7 @@ int main(void)
 	trace_play("who leaves alone signs off its slot", signed_off);
 	trace_play("half an export does not count", half_exported);
 	trace_play("the lock goes after the last write", under_way);
+	trace_play("an export that hangs keeps its node, and ends there", export_under_way);
 	trace_play("who leaves has written all", out_of_sync_under_way);
 	trace_play("a failed table goes without a suspend: out of sync", gone_failed);
 	return tap_done();

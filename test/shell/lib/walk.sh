@@ -29,5 +29,8 @@ walk_random() {
 walk_finish() {
 	local n
 	for n in $(rig_live); do on "$n" vgchange -qq -an vg; done
+	# A PV that was removed while it was missing keeps its metadata, of which LVM warns.
+	on "$(first_node)" "vgs vg 2>&1 | grep -oP 'outdated PV \K/\S+' | sort -u |
+		xargs -r wipefs -qa"
 	arrays_remove
 }
