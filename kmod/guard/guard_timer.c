@@ -84,8 +84,8 @@ static bool is_between_tables(const struct cmk_log *log)
 {
 	if (log->state == CMIRROR_STOPPING || log->state == CMIRROR_STOPPED)
 		return !follows_cluster(log) && cmk_target_of(log)->suspend == SUSPEND_NOFLUSH;
-	/* It opens the next table's log, which may have new copies, before the resume. */
-	return log->state == CMIRROR_NEW ? dm_suspended(log->ti) : log->state == CMIRROR_RESUMING;
+	/* It opens a log before the resume, and that of a new store while the origin waits. */
+	return log->state == CMIRROR_NEW || log->state == CMIRROR_RESUMING;
 }
 
 typedef void guard_visit_fn(const struct cmk_log *log, u32 leg, struct guard *guard,
@@ -173,7 +173,8 @@ static void mirror_review(struct cmk_log *log)
 			   !!(delays.guarded & cmk_written(log) & log->data_legs));
 	if (follows_cluster(log))
 		overdue_report(log, &delays);
-	else if (is_between_tables(log) && has_prompt_legs(log, &delays, delays.current_legs))
+	else if (is_between_tables(log) &&	/* a mirror that has not run here knows no states */
+		 has_prompt_legs(log, &delays, delays.current_legs ?: delays.guarded))
 		guards_visit(log, guard_give_up, &delays);
 	spin_unlock_irq(&log->lock);
 }

@@ -50,7 +50,8 @@ inflight() { awk '{ print $1 + $2 }' "/sys/block/$(basename "$(realpath "$1")")/
 for direction in write read; do
 	fio --name=x --filename=/dev/mapper/other --ioengine=libaio --direct=1 --iodepth=128 \
 		--rw=$direction --bs=4k --size=4M --zonemode=strided --zonesize=4k --zonerange=32k \
-		--io_size=512k --verify=pattern --verify_pattern=%o --verify_state_save=0 > /dev/null &
+		--io_size=512k --verify=pattern --verify_pattern=%o \
+		--verify_state_save=0 > /dev/null &
 	until (($(inflight /dev/mapper/other) > 64)); do
 		kill -0 $! || die "the full disk has blocked the caller of a $direction"
 	done

@@ -58,6 +58,20 @@ load_continues
 soon 2 lvextend -L +4M vg/data
 array_continue b
 heals
+
+echo "== while the store of a new snapshot starts, and the origin is suspended"
+bg 1 stall 'until grep -qsx vg-snap-cow /sys/block/dm-*/dm/name; do :; done
+	dmsetup suspend --noflush --nolockfs --noudevsync under-a'
+bg 1 creation 'lvcreate -s -L 8M -n snap vg/data || :'
+bg_wait stall
+# The stage of a change would time out after 90 s.
+bg_wait creation $((60 / RIG_SLOW))
+legs_wait 'failed current'
+load_continues
+array_continue a
+legs_wait 'current current'
+wait_for 60 "the removal of the snapshot" on 1 '! lvs vg/snap || lvremove -y vg/snap'
+heals
 load_stop
 writers_check 1 /dev/vg/data > /dev/null
 check_legs vg/data

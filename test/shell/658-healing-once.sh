@@ -53,7 +53,8 @@ echo '== damaged copies, of which LVM notices a text only on the first PV that i
 for damage in 'a header' 'b header' 'a text' 'b text'; do
 	metadata_damage "${damage% *}" "${damage#* }"
 	fails copies_are_whole
-	[ "${damage#* }" = header ] || on 2 'vgchange -qq --addtag x vg && vgchange -qq --deltag x vg'
+	[ "${damage#* }" = header ] ||
+		on 2 'vgchange -qq --addtag x vg && vgchange -qq --deltag x vg'
 	wait_for 30 "the repair of $damage" copies_are_whole
 	wait_for 30 'the same metadata on both PVs' pvs_agree
 done
