@@ -12,7 +12,8 @@
  *	guard_proc.c	what clvmd reads and sets
  *
  * A device gets only the module's bios and pages, and only its worker may block on it. A request is
- * abandoned only if its leg has been dropped, and clvmd has taken the hold of its device.
+ * abandoned only if its leg has been dropped, and clvmd has taken the hold of its device; or if it
+ * is an overdue read that serves no mirror.
  *
  * cmk_mutex protects all that a device's lock does not. Times are in ticks of the timer, so a
  * paused machine finds nothing overdue.
@@ -87,6 +88,7 @@ struct guard {
 	struct hlist_node by_dev;	/* from its first resume */
 	dev_t dev;			/* of the leg or log copy */
 	u32 deadline_s;
+	bool is_unused;			/* by a mirror that runs or is between tables */
 	bool is_dropped;
 	unsigned long written_at;	/* when it was last found not dropped */
 	unsigned long known_at;		/* until when its mirror has followed the cluster */
@@ -142,6 +144,7 @@ struct bio *guard_queue_peek(struct guard_queue *queue);	/* NULL if none is due 
 struct bio *guard_queue_pop(struct guard_queue *queue);		/* what the last peek has found */
 void guard_queue_lengthy_ended(struct guard_queue *queue);
 void guard_queue_take_cut_off(struct guard_queue *queue, struct bio_list *taken);
+void guard_queue_take_unused_reads(struct guard_queue *queue, struct bio_list *taken);
 
 /* ---- guard_io.c ---- */
 int guard_io_init(void);	/* once for the module; 0 or -ENOMEM */
@@ -195,6 +198,17 @@ static inline void guard_origin_end(struct bio *origin, blk_status_t status)
 {
 	origin->bi_status = status;
 	bio_endio(origin);
+}
+
+static inline bool guard_is_overdue(const struct guard_device *device)
+{
+	return device->age > device->deadline;
+}
+
+/* The checks before a mirror starts make such reads. They change nothing, so they need no hold. */
+static inline bool guard_is_unused_read(struct bio *origin)
+{
+	return bio_op(origin) == REQ_OP_READ && guard_io_of(origin)->guard->is_unused;
 }
 
 /* The guard of @request, if that was sent before its leg could have returned. Otherwise NULL. */

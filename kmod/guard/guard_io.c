@@ -337,6 +337,19 @@ void guard_submit_work(struct work_struct *work)
 
 /* ---- abandoning ---- */
 
+static void unused_reads_take(struct guard_device *device, struct bio_list *failed)
+{
+	struct guard_request *request;
+
+	guard_queue_take_unused_reads(&device->queue, failed);
+	list_for_each_entry(request, &device->submitted, list) {
+		if (!request->origin || !guard_is_unused_read(request->origin))
+			continue;
+		bio_list_add(failed, request->origin);
+		request->origin = NULL;
+	}
+}
+
 static void submitted_take(struct guard_device *device, struct bio_list *failed)
 {
 	struct guard_request *request;
@@ -360,6 +373,8 @@ void guard_release(struct guard_device *device)
 
 	spin_lock_irq(&device->lock);
 	guard_queue_take_cut_off(&device->queue, &failed);
+	if (guard_is_overdue(device))
+		unused_reads_take(device, &failed);
 	if (device->is_held)
 		submitted_take(device, &failed);
 	spin_unlock_irq(&device->lock);

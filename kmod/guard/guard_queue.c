@@ -144,12 +144,28 @@ void guard_queue_lengthy_ended(struct guard_queue *queue)
 	list_splice_tail_init(&queue->parked, &queue->flows);
 }
 
-static void cut_off_take(struct list_head *flows, struct bio_list *taken)
+static bool is_cut_off(struct bio *bio)
+{
+	return guard_io_of(bio)->guard->is_cut_off;
+}
+
+static bool has_only(const struct guard_flow *flow, bool (*matches)(struct bio *))
+{
+	struct bio *bio;
+
+	bio_list_for_each(bio, &flow->bios)
+		if (!matches(bio))
+			return false;
+	return true;
+}
+
+static void flows_take(struct list_head *flows, bool (*matches)(struct bio *),
+		       struct bio_list *taken)
 {
 	struct guard_flow *flow, *next;
 
 	list_for_each_entry_safe(flow, next, flows, list) {
-		if (!guard_io_of(bio_list_peek(&flow->bios))->guard->is_cut_off)
+		if (!has_only(flow, matches))
 			continue;
 		bio_list_merge(taken, &flow->bios);
 		bio_list_init(&flow->bios);
@@ -160,6 +176,11 @@ static void cut_off_take(struct list_head *flows, struct bio_list *taken)
 
 void guard_queue_take_cut_off(struct guard_queue *queue, struct bio_list *taken)
 {
-	cut_off_take(&queue->flows, taken);
-	cut_off_take(&queue->parked, taken);
+	flows_take(&queue->flows, is_cut_off, taken);
+	flows_take(&queue->parked, is_cut_off, taken);
+}
+
+void guard_queue_take_unused_reads(struct guard_queue *queue, struct bio_list *taken)
+{
+	flows_take(&queue->flows, guard_is_unused_read, taken);
 }

@@ -29,11 +29,6 @@ struct leg_delays {
 	u32 given_up;
 };
 
-static bool is_overdue(const struct guard_device *device)
-{
-	return device->age > device->deadline;
-}
-
 static unsigned long request_age(const struct guard_request *request)
 {
 	return (guard_ticks - request->submitted_at) / (request->is_lengthy ? LENGTHY_FACTOR : 1);
@@ -59,14 +54,14 @@ static void age_update(struct guard_device *device)
 	spin_unlock_irq(&device->lock);
 	if (device->age + SKEW_TICKS > device->deadline)
 		device->stalled_at = guard_ticks;
-	if (is_overdue(device))
+	if (guard_is_overdue(device))
 		device->overdue_at = guard_ticks;
 }
 
 static void delays_add(struct leg_delays *delays, u32 leg, const struct guard_device *device)
 {
 	delays->guarded |= leg;
-	delays->overdue |= is_overdue(device) ? leg : 0;
+	delays->overdue |= guard_is_overdue(device) ? leg : 0;
 	delays->long_overdue |= device->age > 2 * device->deadline ? leg : 0;
 	delays->delayed |= device->age > SKEW_TICKS ? leg : 0;
 	delays->stalled |= guard_ticks - device->stalled_at <= device->deadline ? leg : 0;
@@ -119,6 +114,7 @@ static void guard_survey(const struct cmk_log *log, u32 leg, struct guard *guard
 {
 	u32 i;
 
+	guard->is_unused = false;
 	delays->given_up |= guard->is_given_up ? leg : 0;
 	if (cmk_written(log))
 		guard->is_dropped = !(cmk_written(log) & leg);
@@ -189,7 +185,8 @@ static void cut_off_update(struct guard *guard)
 	if (!guard->is_dropped)
 		guard->written_at = guard_ticks;
 	for (i = 0; i < guard->count; i++)
-		is_stuck |= guard->stripe[i].device->is_held || is_overdue(guard->stripe[i].device);
+		is_stuck |= guard->stripe[i].device->is_held ||
+			    guard_is_overdue(guard->stripe[i].device);
 	WRITE_ONCE(guard->is_cut_off, is_stuck && (guard->is_dropped || guard->is_cut_off));
 }
 
@@ -226,8 +223,10 @@ void guard_review(void)
 	had_devices = !list_empty(&guard_devices);
 	list_for_each_entry(device, &guard_devices, list)
 		age_update(device);
-	hash_for_each(guard_table, bucket, guard, by_dev)
+	hash_for_each(guard_table, bucket, guard, by_dev) {
 		guard->is_dropped = false;
+		guard->is_unused = true;
+	}
 	list_for_each_entry(log, &cmk_logs, list)
 		mirror_review(log);
 	hash_for_each(guard_table, bucket, guard, by_dev) {
@@ -237,7 +236,7 @@ void guard_review(void)
 	list_for_each_entry_safe(device, next, &guard_devices, list) {
 		device->is_draining = false;
 		device->wants_hold = false;
-		if (device->is_held || is_overdue(device))
+		if (device->is_held || guard_is_overdue(device))
 			guard_release(device);
 		if (is_any_dropped)
 			dropped_requests_find(device);

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # A guard maps and prints as linear and striped do. Beside a device that hangs it takes bounded
-# memory, and abandons nothing of a leg that is not dropped. Runs in a node.
+# memory, and without a mirror it abandons only reads. Runs in a node.
 # subjects: module stalls
 set -eu
 # shellcheck source=test/shell/lib/kernel.sh
@@ -54,6 +54,12 @@ wait $!
 [[ $said == *'held=1 abandoned=0' ]] || die "$said"
 ((taken_kib < 32768)) || die "the stall has taken $taken_kib KiB"
 echo "$number held=0" > /proc/cmirror-guard/devices
+
+dmsetup suspend --nolockfs hanging
+dd if=$guarded of=/dev/null bs=4k count=1 iflag=direct 2> /dev/null &
+until grep -qE 'age=([7-9]|[1-9][0-9])' /proc/cmirror-guard/devices; do sleep 0.2; done
+dmsetup resume hanging
+! wait $! || die "a read has outlasted the deadline"
 dmsetup remove --retry guarded hanging
 modprobe -r dm-log-cmirror
 kernel_is_silent

@@ -31,7 +31,7 @@ stall() { # stall ARRAY NODES MS
 	sleep "$(($3 / 1000)).$(printf %03d $(($3 % 1000)))"
 	array_hang "$1" "$2"
 	touch "$RIG_DIR/stop"
-	bg_wait loop1 40 | tail -n 8
+	bg_wait loop1 40 | has_no_timeout | tail -n 8
 	bg_wait loop2 40 > /dev/null
 	legs_wait "$(without "$1")"
 	load_continues

@@ -59,19 +59,21 @@ soon 2 lvextend -L +4M vg/data
 array_continue b
 heals
 
-echo "== while the store of a new snapshot starts, and the origin is suspended"
-bg 1 stall 'until grep -qsx vg-snap-cow /sys/block/dm-*/dm/name; do :; done
-	dmsetup suspend --noflush --nolockfs --noudevsync under-a'
-bg 1 creation 'lvcreate -s -L 8M -n snap vg/data || :'
-bg_wait stall
-# The stage of a change would time out after 90 s.
-bg_wait creation $((60 / RIG_SLOW))
-legs_wait 'failed current'
-load_continues
-array_continue a
-legs_wait 'current current'
-wait_for 60 "the removal of the snapshot" on 1 '! lvs vg/snap || lvremove -y vg/snap'
-heals
+# The first device comes before the checks of the store's log, and the second before its opening.
+for device in vg-snap_mimage_1 vg-snap-cow; do
+	echo "== a new snapshot's origin is suspended, and $device appears"
+	bg 1 stall "until grep -qsx $device /sys/block/dm-*/dm/name; do :; done
+		dmsetup suspend --noflush --nolockfs --noudevsync under-a"
+	bg 1 creation 'lvcreate -s -L 8M -n snap vg/data || :'
+	bg_wait stall
+	bg_wait creation 40 | has_no_timeout
+	legs_wait 'failed current'
+	load_continues
+	array_continue a
+	legs_wait 'current current'
+	wait_for 60 "the removal of the snapshot" on 1 '! lvs vg/snap || lvremove -y vg/snap'
+	heals
+done
 load_stop
 writers_check 1 /dev/vg/data > /dev/null
 check_legs vg/data

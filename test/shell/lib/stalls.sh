@@ -48,6 +48,9 @@ metadata_healed_wait() {
 		'! lvs -o lv_tags,vg_tags vg 2>&1 | grep "cmirror_stale\|cmirror_missing\|WARNING"'
 }
 
+# Passes on the output of commands. A stage that times out has held writes for 90 s.
+has_no_timeout() { awk '{ print } /did not answer in time/ { status = 1 } END { exit status }'; }
+
 # soon NODE COMMAND...: fails the test, and does not hang with it.
 soon() {
 	bg "$1" soon "${@:2}"
