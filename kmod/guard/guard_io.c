@@ -337,32 +337,25 @@ void guard_submit_work(struct work_struct *work)
 
 /* ---- abandoning ---- */
 
-static void unused_reads_take(struct guard_device *device, struct bio_list *failed)
-{
-	struct guard_request *request;
-
-	guard_queue_take_unused_reads(&device->queue, failed);
-	list_for_each_entry(request, &device->submitted, list) {
-		if (!request->origin || !guard_is_unused_read(request->origin))
-			continue;
-		bio_list_add(failed, request->origin);
-		request->origin = NULL;
-	}
-}
-
 static void submitted_take(struct guard_device *device, struct bio_list *failed)
 {
 	struct guard_request *request;
 
 	list_for_each_entry(request, &device->submitted, list) {
-		if (!guard_if_dropped(request))
+		struct bio *origin = request->origin;
+
+		if (!origin)
 			continue;
-		bio_list_add(failed, request->origin);
-		if (op_is_write(bio_op(request->origin)))
-			request->written = request->origin->bi_iter;
+		if (device->is_held && guard_if_dropped(request)) {
+			request->is_abandoned = true;
+			device->abandoned++;
+		} else if (!guard_is_overdue(device) || !guard_is_unused_read(origin)) {
+			continue;
+		}
+		if (op_is_write(bio_op(origin)))
+			request->written = origin->bi_iter;
 		request->origin = NULL;
-		request->is_abandoned = true;
-		device->abandoned++;
+		bio_list_add(failed, origin);
 	}
 }
 
@@ -374,9 +367,8 @@ void guard_release(struct guard_device *device)
 	spin_lock_irq(&device->lock);
 	guard_queue_take_cut_off(&device->queue, &failed);
 	if (guard_is_overdue(device))
-		unused_reads_take(device, &failed);
-	if (device->is_held)
-		submitted_take(device, &failed);
+		guard_queue_take_unused_reads(&device->queue, &failed);
+	submitted_take(device, &failed);
 	spin_unlock_irq(&device->lock);
 	wake_up_all(&device->queue.turn);
 	while ((bio = bio_list_pop(&failed)))
