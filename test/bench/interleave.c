@@ -9,6 +9,7 @@
  *	batch		like hot, but one system call submits DEPTH writes, and one waits for them
  *	large		like hot, with writes of 1 MiB
  *	read-batch, read-large	the same with reads
+ *	mixed		like batch, with 12 KiB; a third are writes, and a flush follows each batch
  *	cold		2048 writes to each device, in turns of 128; START and SECS are ignored
  *
  * Prints a line per device: I/Os per second, the node's context switches per I/O, and for cold the
@@ -29,6 +30,7 @@
 #define BLOCK_BYTES	4096
 #define REGION_BLOCKS	128
 #define MIB_BLOCKS	256
+#define MIXED_BLOCKS	3
 #define TURN_US		50000
 #define COLD_TURNS	16
 #define COLD_TURN_IOS	128
@@ -39,7 +41,7 @@ enum { ARG_MODE = 1, ARG_START, ARG_SECS, ARG_DEPTH, ARG_FIRST, ARG_SIZE, ARG_DE
 
 struct mode {
 	const char *name;
-	bool is_hot, is_cold, is_batch, is_large;
+	bool is_hot, is_cold, is_batch, is_large, is_mixed;
 };
 
 struct device {
@@ -51,6 +53,7 @@ struct device {
 struct load {
 	aio_context_t context;
 	uint16_t opcode;
+	bool is_mixed;
 	int64_t depth, pending, batch_ios, io_blocks;
 	int64_t first_block, blocks;
 };
@@ -141,12 +144,16 @@ static void submit(struct load *load, const struct device *device, int64_t first
 			.aio_nbytes = (uint64_t)load->io_blocks * BLOCK_BYTES,
 			.aio_offset = (load->first_block + block) * BLOCK_BYTES,
 		};
+		if (load->is_mixed && i % 3)
+			requests[i].aio_lio_opcode = IOCB_CMD_PREAD;
 		list[i] = &requests[i];
 	}
 	if (syscall(SYS_io_submit, load->context, load->batch_ios, list) != load->batch_ios)
 		err(1, "%s", device->path);
 	load->pending += load->batch_ios;
 	drain(load, device, load->depth - load->batch_ios);
+	if (load->is_mixed && fdatasync(device->fd))
+		err(1, "%s", device->path);
 }
 
 /* Sets the dirty bit of every region. */
@@ -204,6 +211,7 @@ static const struct mode *mode_find(const char *name)
 		{ "hot", .is_hot = true },
 		{ "batch", .is_hot = true, .is_batch = true },
 		{ "large", .is_hot = true, .is_large = true },
+		{ "mixed", .is_hot = true, .is_batch = true, .is_mixed = true },
 		{ "cold", .is_cold = true },
 		{ .name = "read" },
 		{ "read-batch", .is_batch = true },
@@ -233,6 +241,9 @@ int main(int argc, char **argv)
 	load.depth = number(argv[ARG_DEPTH], 1, DEPTH_MAX);
 	load.batch_ios = mode->is_batch ? load.depth : 1;
 	load.io_blocks = mode->is_large ? MIB_BLOCKS : 1;
+	load.is_mixed = mode->is_mixed;
+	if (load.is_mixed)
+		load.io_blocks = MIXED_BLOCKS;
 	load.first_block = number(argv[ARG_FIRST], 0, INT32_MAX) * MIB_BLOCKS;
 	load.blocks = number(argv[ARG_SIZE], 1, INT32_MAX) * MIB_BLOCKS;
 	srand48(start_us);
