@@ -87,8 +87,8 @@ struct guard_stripe {
 struct guard {
 	struct hlist_node by_dev;	/* from its first resume */
 	dev_t dev;			/* of the leg or log copy */
+	const struct block_device *bdev;	/* likewise */
 	u32 deadline_s;
-	bool is_unused;			/* by a mirror that runs or is between tables */
 	bool is_dropped;
 	unsigned long written_at;	/* when it was last found not dropped */
 	unsigned long known_at;		/* until when its mirror has followed the cluster */
@@ -205,10 +205,14 @@ static inline bool guard_is_overdue(const struct guard_device *device)
 	return device->age > device->deadline;
 }
 
-/* The checks before a mirror starts make such reads. They change nothing, so they need no hold. */
+/*
+ * A read of a guard that no table maps. The checks before a mirror starts make such reads. They
+ * change nothing, so they need no hold.
+ */
 static inline bool guard_is_unused_read(struct bio *origin)
 {
-	return bio_op(origin) == REQ_OP_READ && guard_io_of(origin)->guard->is_unused;
+	return bio_op(origin) == REQ_OP_READ &&
+	       !READ_ONCE(guard_io_of(origin)->guard->bdev->bd_holder);
 }
 
 /* The guard of @request, if that was sent before its leg could have returned. Otherwise NULL. */

@@ -77,7 +77,8 @@ static int guard_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		ti->error = "Cannot allocate the target";
 		return -ENOMEM;
 	}
-	guard->dev = disk_devt(dm_disk(dm_table_get_md(ti->table)));
+	guard->bdev = dm_disk(dm_table_get_md(ti->table))->part0;
+	guard->dev = guard->bdev->bd_dev;
 	guard->deadline_s = deadline_s;
 	guard->count = count;
 	guard->chunk_sect = chunk_sect;

@@ -114,7 +114,6 @@ static void guard_survey(const struct cmk_log *log, u32 leg, struct guard *guard
 {
 	u32 i;
 
-	guard->is_unused = false;
 	delays->given_up |= guard->is_given_up ? leg : 0;
 	if (cmk_written(log))
 		guard->is_dropped = !(cmk_written(log) & leg);
@@ -223,10 +222,8 @@ void guard_review(void)
 	had_devices = !list_empty(&guard_devices);
 	list_for_each_entry(device, &guard_devices, list)
 		age_update(device);
-	hash_for_each(guard_table, bucket, guard, by_dev) {
+	hash_for_each(guard_table, bucket, guard, by_dev)
 		guard->is_dropped = false;
-		guard->is_unused = true;
-	}
 	list_for_each_entry(log, &cmk_logs, list)
 		mirror_review(log);
 	hash_for_each(guard_table, bucket, guard, by_dev) {

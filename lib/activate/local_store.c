@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/sysfs.h"
+#include "lib/daemon/paths.h"
 #include "lib/device/multipath.h"
 #include "lib/metadata/mir.h"
 
@@ -57,14 +58,27 @@ static bool target_read(const char *dm_uuid, struct mir_dev queue, struct local_
 	return true;
 }
 
-/* A merging store has no device of its own. Its origin has an error table during a restart. */
+bool local_merge_runs(const char *origin)
+{
+	char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), CLVMD_ORIGIN_FORMAT "/" CLVMD_ORIGIN_MERGE, origin);
+	return !access(path, F_OK);
+}
+
+bool local_merge_is_restarting(const char *origin)
+{
+	return local_merge_runs(origin) && dmdev_is_type(origin, "error");
+}
+
+/* A merging store has no device of its own. */
 static void other_tables_read(struct local_store *store, struct mir_dev queue)
 {
 	struct dmdev_info info;
 
 	if (device_find(store->dm_uuid, "", &info)) {
 		store->is_invalid = dmdev_is_type(store->dm_uuid, "error");
-	} else if (dmdev_is_type(store->origin_uuid, "error")) {
+	} else if (local_merge_is_restarting(store->origin_uuid)) {
 		store->is_merging = store->has_merge_failed = true;
 		return;
 	}

@@ -39,4 +39,9 @@ static inline bool local_store_is_merged(const struct local_store *store)
 	return store->is_merging && store->used_sect && store->used_sect == store->metadata_sect;
 }
 
+/* Of the origin with this dm UUID. A pending merge does not run. */
+bool local_merge_runs(const char *origin);
+/* It has the error table of a restart, which may have been interrupted. */
+bool local_merge_is_restarting(const char *origin);
+
 #endif

@@ -55,11 +55,17 @@ wait $!
 ((taken_kib < 32768)) || die "the stall has taken $taken_kib KiB"
 echo "$number held=0" > /proc/cmirror-guard/devices
 
-dmsetup suspend --nolockfs hanging
-dd if=$guarded of=/dev/null bs=4k count=1 iflag=direct 2> /dev/null &
-until grep -qE 'age=([7-9]|[1-9][0-9])' /proc/cmirror-guard/devices; do sleep 0.2; done
-dmsetup resume hanging
-! wait $! || die "a read has outlasted the deadline"
-dmsetup remove --retry guarded hanging
+read_outlasts_deadline() {
+	until grep -q 'age=0' /proc/cmirror-guard/devices; do sleep 0.2; done
+	dmsetup suspend --nolockfs hanging
+	dd if=$guarded of=/dev/null bs=4k count=1 iflag=direct 2> /dev/null &
+	until grep -qE 'age=([7-9]|[1-9][0-9])' /proc/cmirror-guard/devices; do sleep 0.2; done
+	dmsetup resume hanging
+	wait $!
+}
+! read_outlasts_deadline || die "a read of an unused guard has waited"
+dmsetup create above --table "0 8 linear $guarded 0"
+read_outlasts_deadline || die "a read below another table has failed"
+dmsetup remove --retry above guarded hanging
 modprobe -r dm-log-cmirror
 kernel_is_silent

@@ -99,9 +99,9 @@ for case in 'array_fail' 'array_refuse_writes killed' 'array_fail dismantled'; d
 	array_restore b
 	sleep 12	# the monitor tries every 10 s
 	health_says 'origin works and is closed'
-	fails on 1 lvremove -y vg/snap
 	# A restart that is killed leaves such a table.
 	[ -z "$restart" ] || on 1 dmsetup wipe_table --noflush --nolockfs vg-linear
+	fails on 1 lvremove -y vg/snap
 	[ "$restart" != dismantled ] || on 1 dmsetup remove --retry vg-linear-real
 	touch "$RIG_DIR/close"
 	bg_wait user

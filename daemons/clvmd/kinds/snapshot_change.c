@@ -15,6 +15,7 @@
 #include "daemons/clvmd/transaction/fs_freeze.h"
 #include "daemons/clvmd/worker/origin_lock.h"
 #include "lib/activate/activate.h"
+#include "lib/activate/local_store.h"
 #include "lib/format/snap_wire.h"
 #include "lib/mirror/vg_policy.h"
 
@@ -42,7 +43,8 @@ static int top_read(const char *dm_uuid, struct top *top, struct cm_errmsg *err)
 
 	if (!r)
 		r = dmdev_table(dm_uuid, type, params, &len_sect, err);
-	top->is_origin = !r && !strncmp(type, "snapshot-", strlen("snapshot-"));
+	top->is_origin = !r && (!strncmp(type, "snapshot-", strlen("snapshot-")) ||
+				local_merge_is_restarting(dm_uuid));
 	top->is_suspended = !r && info.is_suspended;
 	return r;
 }

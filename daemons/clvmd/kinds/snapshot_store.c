@@ -11,6 +11,7 @@
 #include "daemons/clvmd/transaction/mirror_up.h"
 #include "daemons/clvmd/transaction/work_degraded.h"
 #include "daemons/clvmd/worker/client_choice.h"
+#include "daemons/clvmd/worker/leg_io.h"
 #include "daemons/clvmd/worker/reload.h"
 #include "lib/activate/leftover.h"
 #include "lib/daemon/legs_ctl.h"
@@ -75,6 +76,7 @@ static int mirror_try(const struct mir_snapshot *snapshot, const struct work *ac
 	struct mirror_up up = { .client = MIR_CLIENT_STOCK };
 	struct mirror_table table;
 	struct record record;
+	bool has_new_fault;
 	int r;
 
 	if (!record_read(w.mir->dm_uuid, &record))	/* a start was cut short */
@@ -91,7 +93,11 @@ static int mirror_try(const struct mir_snapshot *snapshot, const struct work *ac
 	*cookie = up.act.cookie;
 	if (mirror_runs(w.dm_uuid, &table))	/* the monitor mends the rest */
 		return record_publish(&record, err) ?: activation ? r : 0;
+	/* The activation has checked that it can do without the missing legs, but not these. */
+	has_new_fault = up.pin.refusal && leg_io_unreadable(&up.act.table.live, ~up.pin.missing);
 	start_undo(&up);
+	if (activation && !w.force && has_new_fault && !snapshot->is_marked_invalid)
+		return r;
 	if (activation && up.pin.refusal == LEG_REFUSAL_DIVERGED && !snapshot->is_marked_invalid)
 		return -ETOOMANYREFS;
 	if (activation && !w.force && !snapshot->is_marked_invalid && !up.pin.refusal &&

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "lib/activate/local_store.h"
 #include "lib/device/dmdev.h"
 #include "lib/edit/mir_add_snapshot.h"
 #include "lib/metadata/suspect.h"
@@ -55,15 +56,6 @@ static int plain_merge(const struct vg_lv *lv, const struct opts *opts)
 	return code;
 }
 
-static bool merge_runs(const struct vg_lv *origin)
-{
-	char path[sizeof(CLVMD_ORIGIN_FORMAT) + sizeof(origin->dm_uuid) + 16];
-
-	(void)snprintf(path, sizeof(path), CLVMD_ORIGIN_FORMAT "/" CLVMD_ORIGIN_MERGE,
-		       origin->dm_uuid);
-	return !access(path, F_OK);
-}
-
 static int prepare(const struct origin *origin, const char *snapshot, const struct opts *opts)
 {
 	return merges_prepare(&(struct merge_request){ &origin->lv, snapshot }, 1, opts);
@@ -72,7 +64,8 @@ static int prepare(const struct origin *origin, const char *snapshot, const stru
 int snapshot_merge_renew_room(const struct origin *origin, const struct opts *opts)
 {
 	return origin->is_merging && origin->snapshot_count > 1 && origin->lv.is_active_here &&
-	       !merge_runs(&origin->lv) && !dmdev_is_type(origin->lv.dm_uuid, "snapshot-merge") ?
+	       !local_merge_runs(origin->lv.dm_uuid) &&
+	       !dmdev_is_type(origin->lv.dm_uuid, "snapshot-merge") ?
 	       prepare(origin, origin->merging, opts) : STOCK_OK;
 }
 
@@ -98,7 +91,7 @@ int merge_wait(struct origin *origin, const struct opts *opts)
 {
 	uint64_t next_ms = 0;
 
-	while (merge_runs(&origin->lv) && !interrupts_seen()) {
+	while (local_merge_runs(origin->lv.dm_uuid) && !interrupts_seen()) {
 		if (cm_clock_ms() >= next_ms) {
 			next_ms = cm_clock_ms() + progress_interval_s(opts) * 1000ULL;
 			if (!progress_print(origin))
@@ -119,7 +112,7 @@ int snapshot_merge_finish(struct origin *origin, const struct opts *opts)
 {
 	const struct vg_lv *lv = &origin->lv;
 
-	if (merge_runs(lv))
+	if (local_merge_runs(lv->dm_uuid))
 		return merge_wait(origin, opts);
 	/* A delayed merge starts only with a new activation. */
 	if (snapshot_merge_renew_room(origin, opts) != STOCK_OK ||
@@ -139,7 +132,8 @@ int snapshot_merge_await(struct vg_lv *lv, const struct opts *opts)
 	if (!lv->is_active_here || lv->lock != VG_LOCK_DLM || opts_has(opts, "test"))
 		return STOCK_OK;
 	code = origin_read(lv, opts, &origin);
-	if (code != STOCK_OK || !merge_runs(&origin.lv) || !strcmp(origin.merging, lv->lv))
+	if (code != STOCK_OK || !local_merge_runs(origin.lv.dm_uuid) ||
+	    !strcmp(origin.merging, lv->lv))
 		return code;
 	(void)printf("  Waiting for the merge into %s.\n", origin.name);
 	code = merge_wait(&origin, opts);
@@ -154,7 +148,7 @@ int snapshot_merge_start_delayed(const struct vg_lv *lv, const struct opts *opts
 	const struct lv_change change = { .kind = "snapshot", .action = action };
 	struct origin origin;
 
-	if (merge_runs(lv) || !clvmd_is_exclusive(lv->vg, lv->lv))
+	if (local_merge_runs(lv->dm_uuid) || !clvmd_is_exclusive(lv->vg, lv->lv))
 		return STOCK_OK;
 	if (origin_read(lv, opts, &origin) != STOCK_OK)
 		return STOCK_FAILED;
@@ -239,7 +233,7 @@ static int merge_exclusive(const struct vg_lv *lv, struct origin *origin, const 
 	(void)snprintf(action, sizeof(action), "merge %s", lv->lv);
 	if (edit_commit(&origin->lv, opts, change) || origin_read(lv, opts, origin) != STOCK_OK)
 		return STOCK_FAILED;
-	if (origin->is_merging && !merge_runs(&origin->lv) &&
+	if (origin->is_merging && !local_merge_runs(origin->lv.dm_uuid) &&
 	    origin_read(lv, opts, origin) == STOCK_OK && origin->is_merging) {
 		(void)printf("  Delaying merge since %s is open.\n  Merging of snapshot %s/%s will "
 			     "occur on next activation of %s.\n",
