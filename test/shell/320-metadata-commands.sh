@@ -111,7 +111,7 @@ on 2 lvchange -aln vg/m
 on 1 vgcfgbackup -f /host/vg.txt vg
 on_all 'pgrep -x lvmpolld > /dev/null || lvmpolld'
 put 1 before
-bg 1 user 'exec 3<> /dev/vg/m; until rm /tmp/close 2> /dev/null; do sleep 2; done'
+bg_open 1 user '3<> /dev/vg/m' 'until rm /tmp/close 2> /dev/null; do sleep 2; done'
 before=$(layout)
 has ,.m_mlog., <<< "$before"
 wrong=()

@@ -18,7 +18,7 @@ for lv in grown data; do
 	on 1 "lvcreate -s -L8M -n ${lv}_snap vg/$lv $pv/a"
 	fill 2 $lv new
 done
-bg 2 guest 'exec sleep 600 < /dev/vg/data 3< /dev/vg/grown'
+bg_open 2 guest '< /dev/vg/data 3< /dev/vg/grown' 'exec sleep 600'
 
 echo '== extension'
 on 1 lvextend -L+4M vg/grown

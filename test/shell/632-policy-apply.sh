@@ -29,7 +29,7 @@ on 1 'lvcreate -qq -s -l1 -n cold vg/origin && lvcreate -qq -s -l1 -n hot vg/run
 on 1 'lvchange -an vg/shared vg/idle vg/origin vg/remote && lvchange -ky vg/idle vg/origin'
 on_all lvchange -asy vg/shared
 on 2 lvchange -aey vg/remote
-bg 1 guest 'exec 3< /dev/vg/shared 4< /dev/vg/running; until [ -e /tmp/stop ]; do sleep 1; done'
+bg_open 1 guest '3< /dev/vg/shared 4< /dev/vg/running' 'until [ -e /tmp/stop ]; do sleep 1; done'
 on 1 'cmirrorctl policy vg --mirrors 1 --activation local && lvcreate -an -m0 -l1 -n scratch vg'
 policy_is .violations 6
 

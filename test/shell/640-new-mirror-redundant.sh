@@ -82,10 +82,10 @@ on 1 lvconvert -qq -y -b --mirrorlog disk vg/data $pv/c
 copies_with 'current current'
 
 echo "== handed to plain LVM and back while it is open"
-bg 1 holder 'exec 3< /dev/vg/data; until [ -e /tmp/close ]; do sleep 1; done; rm /tmp/close'
+device_hold 1 /dev/vg/data
 on 1 'CMIRROR_EXCLUSIVE=plain lvchange -aey vg/data && dmsetup table vg-data | grep -q " disk "'
-on 1 'lvchange -asy vg/data && touch /tmp/close'
-bg_wait holder
+on 1 lvchange -asy vg/data
+device_release 1
 copies_with 'current syncing'
 remove
 

@@ -11,7 +11,7 @@
 snapshot_begin() {
 	guest_start data
 	on 1 lvcreate -s -m0 -l 100%ORIGIN -n snap vg/data /dev/mapper/d
-	bg 1 reader 'exec sleep 3600 < /dev/vg/snap'
+	bg_open 1 reader '< /dev/vg/snap' 'exec sleep 3600'
 	sum=$(sum_of snap) block=1024
 }
 # change COMMAND [NODE]: afterwards that node overwrites a new chunk, and reads the snapshot.

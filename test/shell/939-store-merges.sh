@@ -93,7 +93,7 @@ for case in 'array_fail' 'array_refuse_writes killed' 'array_fail dismantled'; d
 	scatter linear
 	array_slow b 200
 	on 1 lvconvert --merge -b vg/snap
-	bg 1 user 'exec < /dev/vg/linear; until [ -e /host/close ]; do sleep 0.2; done'
+	device_hold 1 /dev/vg/linear
 	"$fault" b
 	wait_for 30 "the end of the merge" health_says 'origin works and is closed'
 	array_restore b
@@ -103,9 +103,7 @@ for case in 'array_fail' 'array_refuse_writes killed' 'array_fail dismantled'; d
 	[ -z "$restart" ] || on 1 dmsetup wipe_table --noflush --nolockfs vg-linear
 	fails on 1 lvremove -y vg/snap
 	[ "$restart" != dismantled ] || on 1 dmsetup remove --retry vg-linear-real
-	touch "$RIG_DIR/close"
-	bg_wait user
-	rm "$RIG_DIR/close"
+	device_release 1
 	if [ "$restart" = dismantled ]; then
 		wait_for 30 "the advice" grep -q 'its merge, deactivate' "$RIG_DIR/log/syslog-1"
 		on 1 'lvchange -y -an vg/linear && lvchange -y -aey vg/linear'

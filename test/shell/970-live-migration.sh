@@ -42,7 +42,7 @@ check_exclusive 1 2
 
 echo "== the guest migrates"
 on 1 lvchange -asy vg/data
-bg 2 guest 'exec sleep 900 <> /dev/vg/data'
+bg_open 2 guest '<> /dev/vg/data' 'exec sleep 900'
 check_refusal 2 'in use' lvchange -aey vg/data
 check_active vg/data "1 2"
 load_end 1

@@ -120,13 +120,16 @@ s.sendall(sys.argv[1].encode() + b"\n")
 print(s.makefile().readline())' "$2"
 }
 
-# device_hold NODE DEVICE: it is open there, until device_release NODE.
-device_hold() {
-	bg "$1" "hold$1" "exec < $2; echo \$\$ > /run/hold.pid; exec sleep infinity"
-	wait_for 20 "the open of $2" on "$1" test -s /run/hold.pid
+# bg_open NODE NAME REDIRECTIONS COMMAND: like bg, but returns only when those files are open.
+bg_open() {
+	bg "$1" "$2" "exec $3; echo \$\$ > /run/$2.pid; touch /run/$2.open; $4"
+	wait_for 20 "the open of $3" on "$1" "rm /run/$2.open 2> /dev/null"
 }
+
+# device_hold NODE DEVICE: it is open there, until device_release NODE.
+device_hold() { bg_open "$1" "hold$1" "< $2" 'exec sleep infinity'; }
 device_release() {
-	on "$1" 'kill "$(< /run/hold.pid)" && rm /run/hold.pid'
+	on "$1" "kill \$(< /run/hold$1.pid)"
 	bg_wait "hold$1" 20 || [ $? = 143 ]
 }
 
