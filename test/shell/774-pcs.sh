@@ -14,9 +14,7 @@
 . "$RIG_SRC/test/shell/lib/packages.sh"
 . "$RIG_SRC/test/shell/lib/postgresql.sh"
 . "$RIG_SRC/test/shell/lib/typed.sh"
-# In Linux 6.1, GFS2 panics if a rename that waits for fencing is canceled while the agent's monitor
-# waits for the same directory (do_xmote() in fs/gfs2/glock.c). So the writers have their own.
-fs_root=/srv/data fs_dir=/srv/data/files
+fs_dir=/srv/data
 pg_dir=/srv/pg pg_lv=dbvg/pg pg_rate=5
 runs=0	# of the database's clients
 
@@ -51,7 +49,7 @@ cluster_make() {
 	local password=$SRANDOM$SRANDOM
 	on_all "sed -i /^fence_all/d /etc/dlm/dlm.conf; cp /src/test/shell/lib/fence_rig /usr/sbin
 		rm -f /etc/corosync/corosync.conf /var/lib/man-db/auto-update
-		mkdir -p $fs_root $pg_dir; echo hacluster:$password | chpasswd
+		mkdir -p $fs_dir $pg_dir; echo hacluster:$password | chpasswd
 		echo 'default_request_timeout = $((100 * RIG_SLOW))' \
 			>> /usr/lib/python3/dist-packages/pcs/settings.py
 		SYSTEMCTL_SKIP_SYSV=1 systemctl -q enable --now pcsd"
@@ -100,7 +98,7 @@ services_make() {
 	configure <<-END
 	resource create files-lv ocf:heartbeat:LVM-activate vgname=vg lvname=data \
 		activation_mode=shared vg_access_mode=lvmlockd $(operations) --group files
-	resource create files-fs ocf:heartbeat:Filesystem device=/dev/vg/data directory=$fs_root \
+	resource create files-fs ocf:heartbeat:Filesystem device=/dev/vg/data directory=$fs_dir \
 		fstype=gfs2 options=noatime,statfs_quantum=$gfs2_quantum_s $(operations) \
 		--group files
 	resource clone files interleave=true
@@ -222,7 +220,7 @@ scene_is_online() {
 joins() {
 	boot "$1"
 	on "$1" pcs cluster start
-	wait_for 200 "the file system on node $1" on "$1" "sleep 3; mountpoint -q $fs_root"
+	wait_for 200 "the file system on node $1" on "$1" "sleep 3; mountpoint -q $fs_dir"
 	fs_write "$1"
 }
 
@@ -271,7 +269,6 @@ luns_up
 cluster_make
 services_make
 db_runs_on 1
-on 1 mkdir $fs_dir
 for n in 1 2; do fs_write $n; done
 
 typed_chapter "$RIG_SRC/doc/pacemaker.md" 'Lock daemons as resources'

@@ -10,12 +10,14 @@ fs_dir=/mnt
 fs_seeds=()	# of all writers that there have been
 fs_writer=()	# by node: the seed of the one that runs
 
+# In Linux 6.1, GFS2 panics if a rename that waits for fencing is canceled while Pacemaker's monitor
+# waits for the same directory (do_xmote() in fs/gfs2/glock.c). So the writers have their own.
 fs_write() { # fs_write NODE
 	# Of two nodes that create it at once OCFS2 fails one, without O_EXCL too.
-	on "$1" touch "$fs_dir/all"
+	on "$1" "mkdir -p $fs_dir/files && touch $fs_dir/files/all"
 	fs_writer[$1]=$SRANDOM
 	fs_seeds+=("${fs_writer[$1]}")
-	bg "$1" "files${fs_writer[$1]}" files write "$fs_dir" "${fs_writer[$1]}"
+	bg "$1" "files${fs_writer[$1]}" files write "$fs_dir/files" "${fs_writer[$1]}"
 }
 
 fs_steps() { grep -c '^a ' "$RIG_DIR/log/bg-files${fs_writer[$1]}" || :; }
@@ -48,7 +50,7 @@ fs_verify() {
 	on_all 'echo 3 > /proc/sys/vm/drop_caches'
 	for seed in "${fs_seeds[@]}"; do fs_verify_one "$seed"; done
 }
-fs_verify_one() { on_all "files check $fs_dir $1 < /host/log/bg-files$1"; }
+fs_verify_one() { on_all "files check $fs_dir/files $1 < /host/log/bg-files$1"; }
 
 # fs_disk_dies PART: as disk_dies. A file system has writes of its own, which cannot be stopped: so
 # the part stands still on all nodes before it fails on any.

@@ -131,7 +131,12 @@ daemon_stat() { cmirrorctl stats | awk -F= -v k="$1" '$1 == k { s += $2 } END { 
 
 # daemon_kib: the memory that it has allocated, and its files in /run. daemon_code_kib: program and
 # libraries, which it locks, too, but shares with others.
-daemon_kib() { echo $(($(daemon_rss_kib Anon) + $(daemon_rss_kib Shmem))); }
+daemon_kib() { echo $(($(daemon_rss_kib Anon) + $(daemon_rss_kib Shmem) - $(counters_kib))); }
+# What a build for coverage has mapped.
+counters_kib() {
+	awk '/^[0-9a-f]+-/ { is_ours = /\.profraw/ } is_ours && /^Rss:/ { sum += $2 }
+		END { print sum + 0 }' "/proc/$daemon_pid/smaps"
+}
 daemon_code_kib() { daemon_rss_kib File; }
 daemon_rss_kib() { awk -v key="Rss$1:" '$1 == key { print $2 }' "/proc/$daemon_pid/status"; }
 
