@@ -78,7 +78,7 @@ static int guard_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		return -ENOMEM;
 	}
 	guard->bdev = dm_disk(dm_table_get_md(ti->table))->part0;
-	guard->dev = guard->bdev->bd_dev;
+	guard->dev = disk_devt(guard->bdev->bd_disk);	/* bd_dev is set after the first load */
 	guard->deadline_s = deadline_s;
 	guard->count = count;
 	guard->chunk_sect = chunk_sect;

@@ -21,6 +21,8 @@ done
 for target in 'linear /dev/ubda 24' 'striped 3 64 /dev/ubda 8 /dev/ubdb 16 /dev/ubdc 0'; do
 	dmsetup create plain --table "0 6144 $target"
 	dmsetup create guarded --table "0 6144 cmirror-guard 9 $target"
+	grep -q "^$(dmsetup info -c --noheadings -o major,minor guarded) " \
+		/proc/cmirror-guard/tables || die "the guard does not know its device"
 	for line in table status; do
 		[ "$(dmsetup $line guarded)" = "$(dmsetup $line plain)" ] ||
 			die "$line: $(dmsetup $line guarded)"
