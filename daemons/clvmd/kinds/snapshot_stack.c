@@ -88,7 +88,7 @@ int stack_merge_allow(const char *origin, struct cm_errmsg *err)
 const struct mir_snapshot *stack_merging(const struct mir *mir)
 {
 	return mir->merging && !mir->merging->is_marked_invalid &&
-	       stack_has(mir->dm_uuid, FLAG_MERGE) ? mir->merging : NULL;
+	       local_merge_runs(mir->dm_uuid) ? mir->merging : NULL;
 }
 
 void stack_list(const char *origin, struct snapshot_list *list)

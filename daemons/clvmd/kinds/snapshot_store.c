@@ -94,9 +94,10 @@ static int mirror_try(const struct mir_snapshot *snapshot, const struct work *ac
 	if (mirror_runs(w.dm_uuid, &table))	/* the monitor mends the rest */
 		return record_publish(&record, err) ?: activation ? r : 0;
 	/* The activation has checked that it can do without the missing legs, but not these. */
-	has_new_fault = up.pin.refusal && leg_io_unreadable(&up.act.table.live, ~up.pin.missing);
+	has_new_fault = activation && !w.force && !snapshot->is_marked_invalid && up.pin.refusal &&
+			leg_io_unreadable(&up.act.table.live, ~up.pin.missing);
 	start_undo(&up);
-	if (activation && !w.force && has_new_fault && !snapshot->is_marked_invalid)
+	if (has_new_fault)
 		return r;
 	if (activation && up.pin.refusal == LEG_REFUSAL_DIVERGED && !snapshot->is_marked_invalid)
 		return -ETOOMANYREFS;
