@@ -24,13 +24,31 @@ bool scrub_must_stop(const struct scrub *scrub)
 	       scrub_stamp(SCRUB_STAMP_REQUESTS) != scrub->requests_stamp;
 }
 
+/* The next serial number could beat the state of another node, even its finished result. */
+static bool is_overtaken(const struct scrub *scrub)
+{
+	struct scrub_record own = { .state = scrub->published };
+	struct scrub_record stored = { .state = scrub_store_read(scrub->dm_uuid).state };
+
+	return scrub_record_merge(&own, &stored);
+}
+
+static int give_way(struct scrub *scrub, int r)
+{
+	cm_err_set(&scrub->err, "it was cancelled, or another node continues it");
+	return r;
+}
+
 int scrub_publish(struct scrub *scrub)
 {
 	struct scrub_record merged;
 	int r;
 
+	if (is_overtaken(scrub))
+		return give_way(scrub, -EREMOTE);
 	scrub->record.state.serial++;
 	scrub->record.state.updated_s = (uint64_t)time(NULL);
+	scrub->published = scrub->record.state;
 	merged = scrub->record;
 	r = scrub_exchange(scrub->dm_uuid, &merged, &scrub->err);
 	if (r)
@@ -38,10 +56,9 @@ int scrub_publish(struct scrub *scrub)
 	scrub->record.discard_stamp = merged.discard_stamp;
 	scrub->compare.zeroed_legs = discards_uneven(scrub->mir, &scrub->record,
 						     scrub->vg->nodes.lacks_module);
-	cm_err_set(&scrub->err, "it was cancelled, or another node continues it");
 	if (memcmp(&merged.state, &scrub->record.state, sizeof(merged.state)) != 0)
-		return -EREMOTE;
-	return merged.request.id == scrub->record.request.id ? 0 : -ESTALE;
+		return give_way(scrub, -EREMOTE);
+	return merged.request.id == scrub->record.request.id ? 0 : give_way(scrub, -ESTALE);
 }
 
 static int leg_read(void *ctx, uint32_t leg, uint64_t off, uint8_t *buf, size_t len_bytes)
@@ -179,6 +196,7 @@ int scrub_run(struct scrub *scrub)
 	int r = scrub_look(scrub);
 
 	scrub->record = scrub_store_read(scrub->dm_uuid);
+	scrub->published = scrub->record.state;
 	if (!r && scrub_pending(&scrub->record))
 		r = windows_run(scrub);
 	compare_free(&scrub->compare);

@@ -31,6 +31,7 @@ struct scrub {
 	int (*activate)(const struct scrub *scrub, struct cm_errmsg *err);
 
 	struct scrub_record record;
+	struct scrub_state published;	/* the last state that it has read or sent */
 	struct compare compare;
 	uint64_t used_bytes;		/* store_read.h */
 	bool repairs, has_lost_pv, cannot_write;
