@@ -7,6 +7,9 @@
 # rig: trio-arrays
 . "$RIG_SRC/test/shell/lib/scrub.sh"
 
+scrub_stops() { grep -c 'vg/data: scrub stopped' "$RIG_DIR/log/syslog-1"; }
+has_stopped_since() { (($(scrub_stops) > $1)); }
+
 arrays_vg a b
 mirror data 160M
 wait_sync vg/data
@@ -30,6 +33,16 @@ on 3 lvchange --syncaction check vg/data
 scrub_wait 3 data '.state == "running"'
 ctl_says 2 0 cancelled scrub cancel
 scrub_is 3 data '.state == "idle" and .result == "differs"'
+
+# Node 1's replica says that another node has finished this scrub: the fields are the state's
+# started_id and finished_id.
+on 3 cmirrorctl scrub start vg/data
+scrub_wait 1 data '.state == "running"'
+stops=$(scrub_stops)
+on 1 'sed -Ei "s/^(([^,]*,){6})([^,]*),[^,]*/\1\3,\3/" /var/lib/cmirror/scrub/LVM-*'
+wait_for 60 "the end of the overtaken scrub" has_stopped_since "$stops"
+scrub_is 1 data '.state == "idle"'
+
 bg 3 waiter cmirrorctl scrub start --wait vg/data
 scrub_wait 3 data '.state == "running"'
 on 2 lvremove -y vg/data
