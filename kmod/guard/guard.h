@@ -112,7 +112,7 @@ struct guard_request {
 	bool is_abandoned;
 	bool is_lengthy;
 	bool is_nowait;			/* its caller has submitted it */
-	bool is_shared;			/* its pages are those of the mirror's copy */
+	bool is_shared;			/* its pages are those of the caller's bio */
 	u32 bytes;			/* of data */
 	unsigned long submitted_at;
 	struct bvec_iter written;	/* of an abandoned write */
@@ -149,7 +149,7 @@ void guard_queue_take_unused_reads(struct guard_queue *queue, struct bio_list *t
 /* ---- guard_io.c ---- */
 int guard_io_init(void);	/* once for the module; 0 or -ENOMEM */
 void guard_io_exit(void);
-/* Takes @origin and returns true, if it can be submitted without blocking. */
+/* In a map function. Takes @origin and returns true, if it can be submitted without blocking. */
 bool guard_submit_nowait(struct guard_device *device, struct bio *origin);
 void guard_submit_work(struct work_struct *work);
 /* Fails the waiting I/O of guards that are cut off, and abandons what may be abandoned. */

@@ -30,16 +30,16 @@ static void close_work(struct work_struct *work)
 }
 
 /*
- * The queue's flag is not enough: MD drops REQ_NOWAIT on the way to its members, device-mapper
- * inherits the flag from those, and nbd sends in the caller. NVMe over TCP only tries to.
+ * The queue's flag does not tell: MD drops REQ_NOWAIT on the way to its members, device-mapper
+ * inherits the flag from those, and nbd sends in the caller. NVMe over TCP only tries to. A
+ * multipath map lacks the flag, although it never sleeps.
  */
 static bool honors_nowait(struct block_device *bdev)
 {
 	struct request_queue *queue = bdev_get_queue(bdev);
 
-	return bdev_nowait(bdev) &&
-	       (strstarts(bdev->bd_disk->disk_name, "nvme") ||
-		(queue_is_mq(queue) && !(queue->tag_set->flags & BLK_MQ_F_BLOCKING)));
+	return (queue_is_mq(queue) && !(queue->tag_set->flags & BLK_MQ_F_BLOCKING)) ||
+	       (strstarts(bdev->bd_disk->disk_name, "nvme") && bdev_nowait(bdev));
 }
 
 static struct guard_device *device_open(dev_t dev, u32 deadline_s)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * guard_io.c - a request to a device is a copy of the caller's bio, with pages that the caller
- * cannot touch: its own, or those of the mirror's copy of a write (mirror/target_buffer.c).
+ * cannot touch: its own, those of the mirror's copy of a write (mirror/target_buffer.c), or those
+ * that a resync has lent to it (mirror/copier.h).
  *
  * The worker never sleeps while it alone knows of a caller's bio. So whatever it blocks on, each
  * such bio is in device->queue or belongs to a submitted request, where guard_release() finds it.
@@ -43,7 +44,8 @@ void guard_io_exit(void)
 
 static bool is_shareable(struct bio *bio)
 {
-	return guard_data_bytes(bio) && op_is_write(bio_op(bio)) && cmk_buffer_is_sealed(bio);
+	return guard_data_bytes(bio) && ((op_is_write(bio_op(bio)) && cmk_buffer_is_sealed(bio)) ||
+					 cmk_chunk_is_lent(bio, guard_io_of(bio)->guard->bdev));
 }
 
 static bool has_budget(const struct guard_device *device)
@@ -72,6 +74,8 @@ static void memory_share(struct bio *bio, struct bio *origin)
 	struct bio_vec vec;
 
 	bio_for_each_bvec(vec, origin, iter) {
+		/* One reference must keep all of the vector's memory. */
+		WARN_ON_ONCE(vec.bv_offset + vec.bv_len > page_size(vec.bv_page));
 		get_page(vec.bv_page);
 		__bio_add_page(bio, vec.bv_page, vec.bv_len, vec.bv_offset);
 	}
@@ -110,7 +114,8 @@ static void request_free(struct guard_request *request)
 
 static bool has_data_for_caller(const struct guard_request *request)
 {
-	return request->origin && !request->bio.bi_status && bio_op(&request->bio) == REQ_OP_READ;
+	return request->origin && !request->is_shared && !request->bio.bi_status &&
+	       bio_op(&request->bio) == REQ_OP_READ;
 }
 
 static void request_finish(struct guard_request *request)
@@ -134,7 +139,7 @@ static void finish_work(struct work_struct *work)
 
 static bool was_declined(const struct guard_request *request)
 {
-	return request->is_nowait && request->bio.bi_status == BLK_STS_AGAIN;
+	return request->is_nowait && cmk_status_declines_nowait(request->bio.bi_status);
 }
 
 static void request_end(struct bio *bio)
@@ -255,6 +260,18 @@ static bool has_room(const struct guard_device *device, struct bio *origin)
 	       !READ_ONCE(guard_io_of(origin)->guard->is_cut_off);
 }
 
+/*
+ * A multipath map honors REQ_NOWAIT like any other request queue, but does not say so, and
+ * submit_bio_noacct() would refuse the flag. Within a map function, that only checks a bio and puts
+ * it on the thread's list. If the bio is not there, it has failed, or another thread will send it.
+ */
+static void submit_nowait(struct bio *bio)
+{
+	submit_bio_noacct(bio);
+	if (current->bio_list->tail == bio)
+		bio->bi_opf |= REQ_NOWAIT;
+}
+
 bool guard_submit_nowait(struct guard_device *device, struct bio *origin)
 {
 	struct guard_request *request;
@@ -269,7 +286,6 @@ bool guard_submit_nowait(struct guard_device *device, struct bio *origin)
 		return false;
 	request_fill(request, origin);
 	request->is_nowait = true;
-	request->bio.bi_opf |= REQ_NOWAIT;
 	/* The controllers of other cgroups can block too. */
 	bio_associate_blkg_from_css(&request->bio, blkcg_root_css);
 	spin_lock_irq(&device->lock);
@@ -280,7 +296,7 @@ bool guard_submit_nowait(struct guard_device *device, struct bio *origin)
 	}
 	spin_unlock_irq(&device->lock);
 	if (is_listed)
-		submit_bio_noacct(&request->bio);
+		submit_nowait(&request->bio);
 	else
 		request_dealloc(request);
 	return is_listed;

@@ -68,8 +68,10 @@ static void chunk_free(struct copier_chunk *chunk)
 {
 	u32 i;
 
-	for (i = 0; chunk && i < pages_for(chunk->grains) && chunk->page[i]; i++)
-		__free_page(chunk->page[i]);
+	for (i = 0; chunk && i < pages_for(chunk->grains) && chunk->page[i]; i++) {
+		set_page_private(chunk->page[i], 0);
+		put_page(chunk->page[i]);
+	}
 	kfree(chunk);
 }
 
@@ -105,15 +107,21 @@ static struct copier_chunk *buffer_add(struct copier *copier, sector_t count)
 	return chunk;
 }
 
+static void buffer_free(struct copier *copier, u32 nr)
+{
+	if (!copier->chunk[nr])
+		return;
+	atomic_long_sub(pages_for(copier->chunk[nr]->grains), &buffer_pages);
+	chunk_free(copier->chunk[nr]);
+	copier->chunk[nr] = NULL;
+}
+
 static void buffers_free(struct copier *copier)
 {
 	u32 i;
 
-	for (i = 0; i < RESERVE && copier->chunk[i]; i++) {
-		atomic_long_sub(pages_for(copier->chunk[i]->grains), &buffer_pages);
-		chunk_free(copier->chunk[i]);
-		copier->chunk[i] = NULL;
-	}
+	for (i = 0; i < RESERVE; i++)
+		buffer_free(copier, i);
 }
 
 /* NULL if one has to end first. */
@@ -172,14 +180,16 @@ static bool chunk_begin(struct copier *copier)
 	return true;
 }
 
-static void chunk_end(struct copier_chunk *chunk)
+static void chunk_end(struct copier *copier, u32 nr)
 {
-	struct copier *copier = chunk->copier;
+	struct copier_chunk *chunk = copier->chunk[nr];
 	struct copier_job *job = chunk->job;
 
 	chunk->job = NULL;
 	copier->used_at = jiffies;
 	throttle_charge(copier, chunk->start_ns);
+	if (chunk->is_spent)
+		buffer_free(copier, nr);
 	if (job->read_failed || job->failed)
 		job_dequeue(copier, job);
 	if (!--job->chunks && job->start == job->end)
@@ -198,7 +208,7 @@ static bool chunks_advance(struct copier *copier)
 		if (!chunk || !chunk->job)
 			continue;
 		if (!atomic_read_acquire(&chunk->pending) && cmk_chunk_advance(chunk))
-			chunk_end(chunk);
+			chunk_end(copier, i);
 		else
 			is_busy = true;
 		cond_resched();
@@ -254,6 +264,7 @@ int cmk_copier_init(struct copier *copier)
 	copier->chunk[RESERVE] = chunk_alloc(copier, 1, GFP_KERNEL);
 	if (!copier->chunk[RESERVE])
 		return -ENOMEM;
+	copier->chunk[RESERVE]->is_reserve = true;
 	return bioset_init(&copier->bios, BIO_POOL_SIZE, 0, BIOSET_NEED_BVECS);
 }
 

@@ -7,6 +7,10 @@
  *
  * dm-kcopyd does not show its caller the data, so it would allocate all of a thin LUN.
  * One work item per mirror owns everything here, unless a comment says otherwise.
+ *
+ * A chunk lends its pages to the guard of the leg that it reads or writes, which saves the guard a
+ * copy. A guard that abandons a request fails it, and the device may still use the pages. So after
+ * an error a chunk reads nothing more into its pages, and is freed.
  */
 #ifndef CMK_COPIER_H
 #define CMK_COPIER_H
@@ -55,6 +59,8 @@ struct chunk_io {
 struct copier_chunk {
 	struct copier *copier;
 	struct copier_job *job;		/* NULL = idle */
+	bool is_reserve;
+	bool is_spent;			/* a device may still use its pages */
 	u32 grains;			/* that each of the two buffers holds */
 	sector_t start;
 	u32 count;			/* sectors */
@@ -93,6 +99,8 @@ void cmk_copier_set_urgent(struct copier *copier, bool is_urgent);
 void cmk_chunk_start(struct copier_chunk *chunk);
 /* When no bio is pending. Returns true if the chunk has ended; its errors are then in the job. */
 bool cmk_chunk_advance(struct copier_chunk *chunk);
+/* Whether the pages of @bio are a chunk's, and lent to the guards of @leg. */
+bool cmk_chunk_is_lent(struct bio *bio, const struct block_device *leg);
 
 static inline void cmk_copier_wake(struct copier *copier)
 {

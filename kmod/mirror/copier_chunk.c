@@ -38,19 +38,44 @@ static struct page **second_buffer(struct copier_chunk *chunk)
 
 /* ---- I/O ---- */
 
+/* A salvage fills the pages after a failed read, and the reserve cannot be replaced. */
+static bool may_lend(const struct copier_chunk *chunk)
+{
+	return !chunk->is_reserve && !chunk->job->salvage;
+}
+
 static void io_end(struct bio *bio)
 {
 	struct chunk_io *io = bio->bi_private;
 	struct copier *copier = io->chunk->copier;
 	unsigned long flags;
 
-	if (bio->bi_status)
+	if (bio->bi_status) {
 		WRITE_ONCE(io->status, bio->bi_status);
+		WRITE_ONCE(io->chunk->is_spent, may_lend(io->chunk));
+	}
 	bio_put(bio);
 	spin_lock_irqsave(&copier->lock, flags);
 	if (atomic_dec_and_test(&io->chunk->pending))
 		cmk_copier_wake(copier);
 	spin_unlock_irqrestore(&copier->lock, flags);
+}
+
+/*
+ * Only the leg's own guards get the pages. A mirror below the leg, as during a move, would hide an
+ * abandoned request from the chunk.
+ */
+static void page_lend(const struct copier_chunk *chunk, struct page *page,
+		      const struct copier_leg *leg)
+{
+	set_page_private(page, may_lend(chunk) ? (unsigned long)leg->bdev : 0);
+}
+
+bool cmk_chunk_is_lent(struct bio *bio, const struct block_device *leg)
+{
+	struct page *page = compound_head(bio_page(bio));
+
+	return !PageSlab(page) && data_race(page_private(page)) == (unsigned long)leg;
 }
 
 /* One bio for each run of @grains. */
@@ -71,8 +96,11 @@ static void io_submit(struct chunk_io *io, enum req_op op, u32 leg_nr, unsigned 
 		bio->bi_iter.bi_sector = leg->offset + chunk->start + lo * GRAIN_SECT;
 		bio->bi_end_io = io_end;
 		bio->bi_private = io;
-		for (i = lo * GRAIN_PAGES; i < hi * GRAIN_PAGES && page_bytes(chunk, i); i++)
-			WARN_ON(!bio_add_page(bio, buffer[i], page_bytes(chunk, i), 0));
+		for (i = lo * GRAIN_PAGES; i < hi * GRAIN_PAGES && page_bytes(chunk, i); i++) {
+			page_lend(chunk, buffer[i], leg);
+			/* Adjacent pages must not merge: a guard references one for each vector. */
+			__bio_add_page(bio, buffer[i], page_bytes(chunk, i), 0);
+		}
 		atomic_inc(&chunk->pending);
 		submit_bio(bio);
 	}
@@ -187,10 +215,14 @@ bool cmk_chunk_advance(struct copier_chunk *chunk)
 		destination_was_read(chunk, chunk->read_leg);
 	chunk->read_leg = -1;
 	for (nr = 0; nr < COPIER_LEGS_MAX; nr++) {
-		if (chunk->unchecked[nr]) {
+		if (!chunk->unchecked[nr])
+			continue;
+		if (!READ_ONCE(chunk->is_spent)) {
 			leg_read(chunk, nr, chunk->unchecked[nr], second_buffer(chunk));
 			return false;
 		}
+		leg_write(chunk, nr, chunk->unchecked[nr]);
+		chunk->unchecked[nr] = 0;
 	}
 	if (atomic_read_acquire(&chunk->pending))
 		return false;

@@ -415,6 +415,7 @@ blk_status_t cmk_leg_bio_wait(const struct target_leg *leg, struct bio *bio, sec
 blk_status_t cmk_leg_discard(const struct target_leg *leg, sector_t sector, u32 count);
 /* Those of io->failed_legs whose status @matches. */
 unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(blk_status_t));
+bool cmk_status_declines_nowait(blk_status_t status);
 /* Those that have only declined REQ_NOWAIT, and are to get the I/O again without it. */
 unsigned long cmk_legs_would_block(const struct target_io *io);
 /* The result of I/O that no leg has served: the status that the legs agree on, or BLK_STS_IOERR. */

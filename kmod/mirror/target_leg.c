@@ -86,14 +86,16 @@ unsigned long cmk_legs_failed_with(const struct target_io *io, bool (*matches)(b
 }
 
 /* A leg's table can lose the feature while the mirror's still has it. */
-static bool declines_nowait(blk_status_t status)
+bool cmk_status_declines_nowait(blk_status_t status)
 {
 	return status == BLK_STS_AGAIN || status == BLK_STS_NOTSUPP;
 }
 
 unsigned long cmk_legs_would_block(const struct target_io *io)
 {
-	return io->bio->bi_opf & REQ_NOWAIT ? cmk_legs_failed_with(io, declines_nowait) : 0;
+	if (!(io->bio->bi_opf & REQ_NOWAIT))
+		return 0;
+	return cmk_legs_failed_with(io, cmk_status_declines_nowait);
 }
 
 blk_status_t cmk_legs_error(const struct target_io *io)

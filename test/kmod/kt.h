@@ -155,5 +155,8 @@ int kt_legs_push(struct kt *kt, struct kmod_legs legs);
 int kt_legs_retry(struct kt *kt);
 /* Be the daemon until the module reports these masks, or for too long. */
 const struct kmod_look *kt_legs_await(struct kt *kt, uint32_t failed, uint32_t joined);
+/* Sets up to eight regions out of sync, and has the module copy them. */
+void kt_claim_start(struct kt *kt, uint32_t lo, uint32_t hi);
+int kt_claim_finish(struct kt *kt);	/* the mask of the copied regions, or -1 */
 
 #endif

@@ -65,3 +65,23 @@ const struct kmod_look *kt_legs_await(struct kt *kt, uint32_t failed, uint32_t j
 		(void)kt_pump(kt, 0, 10);
 	return &kt->look;
 }
+
+void kt_claim_start(struct kt *kt, uint32_t lo, uint32_t hi)
+{
+	const uint8_t none[1] = { 0 };
+
+	for (uint32_t region = lo; region < hi; region++)
+		kt_oos(kt, CMIRROR_OP_SET, region);
+	kt_asked_reset(kt);
+	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, lo, hi, none, 0), 0, "a claim");
+}
+
+int kt_claim_finish(struct kt *kt)
+{
+	int copied;
+
+	if (!kt_pump(kt, CMIRROR_ASK_COPIED, kt_limit_ms(20000)))
+		return -1;
+	copied = kt_look(kt)->copied[0].bits[0];
+	return kmc_claim_end(kt->kmc, kt->luid, 1) ? -1 : copied;
+}

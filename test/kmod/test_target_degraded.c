@@ -116,31 +116,10 @@ static bool marks_fall_to(struct kt *kt, uint64_t count)
 	return kt->look.mark_count == count;
 }
 
-static void claim_start(struct kt *kt, uint32_t lo, uint32_t hi)
-{
-	const uint8_t none[1] = { 0 };
-
-	for (uint32_t region = lo; region < hi; region++)
-		kt_oos(kt, CMIRROR_OP_SET, region);
-	kt_asked_reset(kt);
-	IS_INT(kmc_claim(kt->kmc, kt->luid, 1, lo, hi, none, 0), 0, "a claim");
-}
-
-/* Returns the mask of the copied regions. */
-static int claim_finish(struct kt *kt)
-{
-	int copied;
-
-	if (!kt_pump(kt, CMIRROR_ASK_COPIED, LONG_MS))
-		return -1;
-	copied = kt_look(kt)->copied[0].bits[0];
-	return kmc_claim_end(kt->kmc, kt->luid, 1) ? -1 : copied;
-}
-
 static int copy(struct kt *kt, uint32_t region)
 {
-	claim_start(kt, region, region + 1);
-	return claim_finish(kt);
+	kt_claim_start(kt, region, region + 1);
+	return kt_claim_finish(kt);
 }
 
 static void test_bad_states(struct kt *kt)
@@ -415,8 +394,8 @@ static void test_bad_ranges(struct kt *kt)
 	IS_INT(read_byte(kt, 0), READ_ERROR, "on the last current leg a read fails");
 	IS_INT(kt_wait(kt, kt_write_start(0, 1), LONG_MS), 1, "a write too");
 	states_set(kt, a_rebuilding);
-	claim_start(kt, 0, 2);
-	IS_INT(claim_finish(kt), 2, "a copy leaves that region out");
+	kt_claim_start(kt, 0, 2);
+	IS_INT(kt_claim_finish(kt), 2, "a copy leaves that region out");
 	IS_U64(kt_look(kt)->failed_legs, 0, "the leg has not failed");
 	IS_INT(kt_wait(kt, kt_write_start(0, 1), LONG_MS), 1, "a write that one leg takes");
 	OK(reports_failed(kt, B) && !kt_legs_retry(kt), "is reported, because the legs differ");
@@ -537,22 +516,22 @@ static void test_copies_stop(struct kt *kt)
 	restart(kt, 0);
 	kt_parameter(kt, "max_copies", 16);
 	IS_INT(kt_cover_hold(kt, "LEG1"), 0, "the destination stands still");
-	claim_start(kt, 40, 44);
+	kt_claim_start(kt, 40, 44);
 	(void)kt_pump(kt, 0, SHORT_MS);
 	kt_unbind(kt);
 	kt_bind(kt);
 	IS_INT(kt_cover_release(kt, "LEG1"), 0, "it goes on after a restart of the daemon");
-	IS_INT(claim_finish(kt), 1, "no further copy has started");
+	IS_INT(kt_claim_finish(kt), 1, "no further copy has started");
 
 	states_set(kt, a_rebuilding);
 	IS_INT(kt_cover_hold(kt, "LEG0"), 0, "the destination stands still");
-	claim_start(kt, 40, 44);
+	kt_claim_start(kt, 40, 44);
 	(void)kt_pump(kt, 0, SHORT_MS);
 	states_set(kt, a_failed);
 	states_set(kt, a_joining);
 	OK(!look_after(kt, SHORT_MS)->joined_legs, "it cannot join under an old copy");
 	IS_INT(kt_cover_release(kt, "LEG0"), 0, "it goes on");
-	IS_INT(claim_finish(kt), 0, "that copy does not count");
+	IS_INT(kt_claim_finish(kt), 0, "that copy does not count");
 	OK(reports_joined(kt), "the leg joins");
 }
 

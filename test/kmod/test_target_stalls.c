@@ -14,11 +14,14 @@
 #define BLOCK_BYTES	4096
 
 enum { A = 1, B = 2, BOTH = A | B };
-enum { READ_REGION = 40, WRITE_REGION = 50, ON_A = 0xa, ON_B = 0xb, REUSED = 0xc };
+enum { READ_REGION = 40, WRITE_REGION = 50, COPY_REGION = 60 };
+enum { ON_A = 0xa, ON_B = 0xb, REUSED = 0xc };
 
 static const struct kmod_legs healthy = { .written = BOTH, .current = BOTH };
 static const struct kmod_legs a_failing = { .written = BOTH, .current = B, .keep_marks = true };
 static const struct kmod_legs a_failed = { .written = B, .current = B, .keep_marks = true };
+static const struct kmod_legs b_rebuilding = { .written = BOTH, .current = A };
+static const struct kmod_legs b_failed = { .written = A, .current = A, .keep_marks = true };
 
 static uint8_t *block, *written;	/* shared with the reader, and with the writer */
 
@@ -110,6 +113,27 @@ static void test_abandon(struct kt *kt)
 	IS_INT(kt_byte(kt_dev("LEG0"), WRITE_REGION), 2, "the late write has its own data");
 }
 
+/* The throttle leaves the copy one buffer, which the second region would use again. */
+static void test_abandoned_copy(struct kt *kt)
+{
+	kt_fill(kt_dev("LEG0"), COPY_REGION, ON_A);
+	kt_fill(kt_dev("LEG0"), COPY_REGION + 1, REUSED);
+	kt_fill(kt_dev("LEG1"), COPY_REGION, ON_B);
+	kt_parameter(kt, "resync_throttle", 6);
+	IS_INT(kt_legs_push(kt, b_rebuilding), 0, "leg B is being rebuilt");
+	kt_array_hang(kt, 1);
+	kt_claim_start(kt, COPY_REGION, COPY_REGION + 2);
+	IS_U64(kt_legs_await(kt, B, 0)->failed_legs, B, "a copy hangs on it");
+	OK(!kt_legs_push(kt, b_failed) && kt_holds_set(true), "it is dropped, with a hold");
+	IS_INT(kt_claim_finish(kt), 0, "the copy ends");
+	kt_array_continue(kt, 1);
+	OK(kt_guards_await(kt, "abandoned", false) && kt_holds_set(false), "and later its write");
+	IS_INT(kt_sh(kt, "for dev in $KT_LEG0 $KT_LEG1; do "
+		     "dd if=$dev bs=%u skip=%d count=1 iflag=direct | cksum; done | uniq -d | grep .",
+		     KT_REGION_BYTES, COPY_REGION), 0, "which has the data of its own region");
+	kt_parameter(kt, "resync_throttle", 100);
+}
+
 int main(void)
 {
 	static const char *const devices[] = { "LOG", "LOG1", "LEG0", "LEG1" };
@@ -136,6 +160,9 @@ int main(void)
 	kt.legs = healthy;
 	IS_INT(kt_reload(&kt, true), 0, "a core log");
 	test_abandon(&kt);
+	kt.legs = healthy;
+	IS_INT(kt_reload(&kt, false), 0, "a disk log again");
+	test_abandoned_copy(&kt);
 	IS_INT(kt_remove(&kt), 0, "remove");
 	kt_guards_remove(&kt, 0);
 	kt_guards_remove(&kt, 1);

@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # While one LV is zeroed or discarded, the guards let all I/O of another LV on the same disk
-# through, and the reads of that LV too. A full disk blocks no caller. Runs in a node.
+# through, and the reads of that LV too. A full disk or multipath map blocks no caller. Runs in a
+# node.
 # long
 # subjects: module stalls
 set -eu
@@ -19,11 +20,13 @@ overtakes() {
 	kill -0 $bulk || die "the bulk I/O has ended too early"
 }
 
-modprobe -a dm-log-cmirror sd_mod
+modprobe -a dm-log-cmirror sd_mod dm-multipath dm-service-time
 modprobe scsi_debug dev_size_mb=72 ndelay=100000 lbpws=1 write_same_length=64 opts=0x1000
 udevadm settle
 until [ -b /dev/sda ]; do sleep 0.1; done
 echo 2 > /sys/block/sda/device/queue_depth
+# mq-deadline would keep a write behind those to lower sectors for 5 s, with or without a guard.
+echo none > /sys/block/sda/queue/scheduler
 echo 8 > /sys/block/sda/queue/nr_requests
 echo 32768 > /sys/block/sda/queue/discard_max_bytes
 dmsetup create bulk --table '0 131072 cmirror-guard 30 linear /dev/sda 0'
@@ -45,19 +48,30 @@ for option in -fz -f; do
 	wait $bulk
 done
 
-# The disk declines most of these requests, which must neither block their caller nor get lost.
-inflight() { awk '{ print $1 + $2 }' "/sys/block/$(basename "$(realpath "$1")")/inflight"; }
-for direction in write read; do
-	fio --name=x --filename=/dev/mapper/other --ioengine=libaio --direct=1 --iodepth=128 \
-		--rw=$direction --bs=4k --size=4M --zonemode=strided --zonesize=4k --zonerange=32k \
-		--io_size=512k --verify=pattern --verify_pattern=%o \
-		--verify_state_save=0 > /dev/null &
-	until (($(inflight /dev/mapper/other) > 64)); do
-		kill -0 $! || die "the full disk has blocked the caller of a $direction"
+# The device declines most of these requests, which must neither block their caller nor get lost.
+block_dir() { echo "/sys/block/$(basename "$(realpath "/dev/mapper/$1")")"; }
+inflight() { awk '{ print $1 + $2 }' "$(block_dir "$1")/inflight"; }
+overfill() {
+	for direction in write read; do
+		fio --name=x --filename="/dev/mapper/$1" --ioengine=libaio --direct=1 --iodepth=128 \
+			--rw=$direction --bs=4k --size=4M --zonemode=strided --zonesize=4k \
+			--zonerange=32k --io_size=512k --verify=pattern --verify_pattern=%o \
+			--verify_state_save=0 > /dev/null &
+		until (($(inflight "$1") > 64)); do
+			kill -0 $! || die "a full queue has blocked the caller of a $direction to $1"
+		done
+		wait $!
 	done
-	wait $!
-done
+}
+overfill other
 dmsetup remove --retry reader bulk other
+
+dmsetup create map --table '0 147456 multipath 0 0 1 1 service-time 0 1 1 /dev/sda 1'
+echo 8 > "$(block_dir map)/queue/nr_requests"
+dmsetup create mapped --table '0 8192 cmirror-guard 30 linear /dev/mapper/map 0'
+udevadm settle
+overfill mapped
+dmsetup remove --retry mapped map
 udevadm settle
 modprobe -r scsi_debug dm-log-cmirror
 kernel_is_silent
