@@ -18,5 +18,7 @@ all_one 'a round of each kind of workload' "$bench/run" -r 1 -s 1 -o "$work" -c 
 all_one "and of the stock client's" "$bench/run" -r 1 -s 1 -o "$work" -c 'stock null' -w write-1
 all_one 'and with a deadline' "$bench/run" -r 1 -s 1 -o "$work" -c '*guarded *-single' \
 	-w 'deadline-* batch-read'
+all_one "and in setup's configuration" "$bench/run" -r 1 -s 1 -o "$work" -c '*mapped *gfs2' \
+	-w 'setup-first setup-mixed postgresql'
 all_one 'PostgreSQL and GFS2 outlast a stall of each array' "$bench/outage" -d 10 -r 1 -o "$work"
 all_finish

@@ -5,6 +5,7 @@
 # shellcheck disable=SC2034 # of those scripts
 region_sect=1024 size_mib=1024 size_sect=$((1024 * 2048))
 . "$RIG_SRC/test/bench/measure.sh"
+cc -O2 -o "$RIG_DIR/dm-status" "$RIG_SRC/test/bench/dm-status.c"
 
 # Two disks for legs, and one for the log of the local mirror.
 vg_of_three() {
@@ -16,6 +17,30 @@ vg_of_three() {
 ours() {
 	on 1 lvcreate -qq -y -m1 --nosync -n "$1" -L "$2" vg "${@:3}"
 	on 1 "dmsetup table vg-$1 | grep -q ' logs=[0-9:]*,[0-9:]* '"
+}
+
+# maps_create LETTER...: /dev/mapper/map-LETTER, a multipath map whose one path is /dev/ubdLETTER.
+maps_create() {
+	# LVM recognizes only SCSI and NVMe disks as paths.
+	on_all "echo 'devices { global_filter = [ \"r|^/dev/ubd[$*]|\" ] }' \
+		>> /etc/lvm/lvmlocal.conf"
+	on_all "modprobe -a dm-multipath dm-service-time && for x in $*; do
+		dmsetup create map-\$x --uuid mpath-\$x --table \"0 \$(blockdev --getsz /dev/ubd\$x) \
+			multipath 0 0 1 1 service-time 0 1 1 /dev/ubd\$x 1\" || exit; done"
+}
+
+setup_policy() { on 1 cmirrorctl policy "$1" --mirrors 1 --io-deadline 40 --fence-after 80; }
+
+# policy_mirror VG: VG/data as its policy makes it, in sync and active on all nodes.
+policy_mirror() {
+	on 1 lvcreate -qq -y -n data -L "$size_mib" "$1"
+	on_all lvchange -qq -aly "$1/data"
+	on 1 "$copying" await "/dev/$1/data"
+}
+
+# guards_await COUNT: a mirror has four, for its legs and log copies.
+guards_await() {
+	wait_for 30 "the guards" on_all "[ \$(sort -u /proc/cmirror-guard/tables | wc -l) = $1 ]"
 }
 
 # Cluster MD, in sync from the start.

@@ -201,7 +201,7 @@ window_row() {
 measure_resync_loaded() {
 	local first_ms last_ms after_ms
 	logged_writers_start '2 3'
-	bg 1 rate $copying rate "$device" 0.2 loaded	# first: the copy may end before the command
+	bg 1 rate $copying rate "$device" 0.2	# first: the copy may end before the command
 	on 1 $copying begin "$device" $md_loaded_mib
 	rate_row rate
 	on 1 $copying await "$device"

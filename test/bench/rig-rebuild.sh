@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# The rate of a full copy and of a catch-up beside light writers, against Cluster MD without its
-# speed limits:
+# The rate of a full copy and of a catch-up beside light writers, in setup's configuration and
+# against Cluster MD without its speed limits:
 #
 #	test/rig/rig run --cpu 0 --cluster --module all --install DIR --time 3000 NODES \
 #		THIS_FILE FOLDER [ROUNDS MIB delayed]
@@ -59,7 +59,7 @@ copy_time() { # copy_time copy|catch-up
 	[ "$name $1" != 'md catch-up' ] || watchers=$(rig_ids)
 	for node in $watchers; do
 		bg "$node" "rate$node" "echo \$\$ > /run/rate.pid
-			exec nice -n -20 $copying rate $device 0.05 loaded"
+			exec nice -n -20 $copying rate $device 0.02"
 	done
 	"${name}_$1_begin" > /dev/null
 	wait_for 300 "the copy" copier_find "$watchers"
@@ -95,7 +95,9 @@ elif [ "${4-}" = delayed ]; then
 fi
 on 1 vgcreate -qq --shared vg "$disk"{a,b}
 on_all vgchange -qq --lock-start vg
-ours data "$size_mib"
+setup_policy vg
+policy_mirror vg
+guards_await 4
 cluster_md usual "${disk}c ${disk}d"
 for ((node = 2; node <= RIG_NODES; node++)); do
 	on $node mdadm --assemble --quiet /dev/md/usual "$disk"{c,d}

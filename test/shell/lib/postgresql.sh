@@ -3,7 +3,7 @@
 # PostgreSQL on ext4 on $pg_lv. The clients run in the rig's namespace, so that their record of
 # commits outlives the server's node. Sourced after modes.sh.
 
-pg_lv=vg/data pg_dir=/mnt
+pg_lv=vg/data pg_dir=/mnt pg_mkfs='mkfs.ext4 -q'
 pg_rate=60	# transactions per second
 pg_bin=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
 [ -x "$pg_bin/initdb" ] || die "PostgreSQL is not installed (scripts/bootstrap --all)"
@@ -28,7 +28,7 @@ pg_stop() {
 # Small buffers and a small WAL keep the tables going to the disk and back.
 pg_create() {
 	pg_node=$1
-	on "$1" "mkfs.ext4 -q /dev/$pg_lv && mount /dev/$pg_lv $pg_dir && chown postgres $pg_dir"
+	on "$1" "$pg_mkfs /dev/$pg_lv && mount /dev/$pg_lv $pg_dir && chown postgres $pg_dir"
 	pg_tool initdb --data-checksums --no-locale --no-sync --wal-segsize=1 -A trust > /dev/null
 	on "$1" "echo 'host all all 10.78.0.0/16 trust' >> $pg_dir/db/pg_hba.conf
 		printf '%s\n' \"listen_addresses='*'\" \"unix_socket_directories=''\" jit=off \
