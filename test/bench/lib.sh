@@ -25,7 +25,8 @@ maps_create() {
 	on_all "echo 'devices { global_filter = [ \"r|^/dev/ubd[$*]|\" ] }' \
 		>> /etc/lvm/lvmlocal.conf"
 	on_all "modprobe -a dm-multipath dm-service-time && for x in $*; do
-		dmsetup create map-\$x --uuid mpath-\$x --table \"0 \$(blockdev --getsz /dev/ubd\$x) \
+		sectors=\$(blockdev --getsz /dev/ubd\$x)
+		dmsetup create map-\$x --uuid mpath-\$x --table \"0 \$sectors \
 			multipath 0 0 1 1 service-time 0 1 1 /dev/ubd\$x 1\" || exit; done"
 }
 

@@ -129,7 +129,8 @@ static void test_abandoned_copy(struct kt *kt)
 	kt_array_continue(kt, 1);
 	OK(kt_guards_await(kt, "abandoned", false) && kt_holds_set(false), "and later its write");
 	IS_INT(kt_sh(kt, "for dev in $KT_LEG0 $KT_LEG1; do "
-		     "dd if=$dev bs=%u skip=%d count=1 iflag=direct | cksum; done | uniq -d | grep .",
+		     "dd if=$dev bs=%u skip=%d count=1 iflag=direct | cksum; "
+		     "done | uniq -d | grep .",
 		     KT_REGION_BYTES, COPY_REGION), 0, "which has the data of its own region");
 	kt_parameter(kt, "resync_throttle", 100);
 }

@@ -53,12 +53,12 @@ block_dir() { echo "/sys/block/$(basename "$(realpath "/dev/mapper/$1")")"; }
 inflight() { awk '{ print $1 + $2 }' "$(block_dir "$1")/inflight"; }
 overfill() {
 	for direction in write read; do
-		fio --name=x --filename="/dev/mapper/$1" --ioengine=libaio --direct=1 --iodepth=128 \
-			--rw=$direction --bs=4k --size=4M --zonemode=strided --zonesize=4k \
-			--zonerange=32k --io_size=512k --verify=pattern --verify_pattern=%o \
-			--verify_state_save=0 > /dev/null &
+		fio --name=x --filename="/dev/mapper/$1" --ioengine=libaio --direct=1 \
+			--iodepth=128 --rw=$direction --bs=4k --size=4M --zonemode=strided \
+			--zonesize=4k --zonerange=32k --io_size=512k --verify=pattern \
+			--verify_pattern=%o --verify_state_save=0 > /dev/null &
 		until (($(inflight "$1") > 64)); do
-			kill -0 $! || die "a full queue has blocked the caller of a $direction to $1"
+			kill -0 $! || die "a full queue has blocked a $direction to $1"
 		done
 		wait $!
 	done
