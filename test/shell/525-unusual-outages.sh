@@ -32,8 +32,11 @@ wait_for 60 "clean metadata" metadata_is_clean
 
 echo "== all arrays fail right after a commit"
 on 1 "for array in ${arrays[*]}; do dmsetup load \$array --table '0 $array_sectors error'; done"
-bg 1 outage env ATPHASE_PV=/dev/mapper/d chrt -f 1 atphase vg-data committed \
-	dmsetup resume --noflush --nolockfs --noudevsync "${arrays[@]}"
+# clvmd could open the new log while dmsetup sleeps.
+bg 1 outage env ATPHASE_PV=/dev/mapper/d chrt -f 1 atphase vg-data committed sh -c \
+	"pkill -STOP -x 'clvmd|cm-worker'
+	dmsetup resume --noflush --nolockfs --noudevsync ${arrays[*]}
+	pkill -CONT -x 'clvmd|cm-worker'"
 wait_for 10 "the watcher" on 1 pgrep -x atphase
 bg 1 extension lvextend -L 16M vg/data
 bg_wait outage

@@ -128,13 +128,16 @@ int main(int argc, char **argv)
 	bool was_suspended = false;
 	int at = 3;
 	long later_ms = 0;
+	bool is_raised;
 
 	if (argc < 4)
 		return 2;
 	if (argc > 4 && argv[3][0] >= '0' && argv[3][0] <= '9')
 		later_ms = strtol(argv[at++], NULL, 10);
 	/* A refresh suspends and resumes within one time slice. */
-	if (!strcmp(getenv("ATPHASE_VERB") ?: "", "refresh") && strcmp(phase, "prepared"))
+	is_raised = !strcmp(getenv("ATPHASE_VERB") ?: "", "refresh") &&
+		    strcmp(phase, "prepared") != 0;
+	if (is_raised)
 		sched_setscheduler(0, SCHED_FIFO, &(struct sched_param){ .sched_priority = 99 });
 	for (int i = 0; i < 60000 * slow_factor(); i++, wait_ms(1)) {
 		struct dm_info info = look(argv[1], uuid);
@@ -149,7 +152,8 @@ int main(int argc, char **argv)
 		    (!strcmp(phase, "loaded") && info.suspended && info.inactive_table) ||
 		    (!strcmp(phase, "resumed") && was_suspended && !info.suspended)) {
 			wait_ms(later_ms);
-			sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
+			if (is_raised)	/* the command keeps a priority that the caller has set */
+				sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
 			execvp(argv[at], argv + at);
 			return 127;
 		}
