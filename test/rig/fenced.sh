@@ -90,7 +90,7 @@ while :; do
 		[ -e "$req" ] || continue
 		exec 9> lock
 		flock 9
-		serve "${req%.req}"
+		[ ! -e "$req" ] || serve "${req%.req}"	# start() may have dropped it
 		exec 9>&-
 	done
 	read -r -t 0.1 -u 8

@@ -115,8 +115,10 @@ crash() {
 # start N: boots a dead node afresh: same id, same disks, nothing else of its former life.
 start() {
 	rig_need_node "${1-}" || return
-	# The fence server would take the new machine for a remnant of the one that it has killed.
-	{ flock 9 && node_boot "$1"; } 9> "$RIG_DIR/fence/lock" || return
+	# The fence server would take the new machine for a remnant of the one that it has killed,
+	# and for the sender of that one's requests.
+	{ flock 9 && node_boot "$1" && rm -f "$RIG_DIR/fence/$1"-*.{req,due}; } \
+		9> "$RIG_DIR/fence/lock" || return
 	node_wait "$1"
 }
 
