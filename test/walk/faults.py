@@ -56,7 +56,7 @@ async def array_refuses_writes(step):
     await break_paths(step, paths(rig.NODES, pick_array(step)), 'read-only')
 
 
-@fault(2, when=lambda walk: not rig.SAN, traits='storage')
+@fault(2, when=lambda walk: not rig.SAN, traits='storage short')
 async def array_shrinks(step):
     await break_paths(step, paths(rig.NODES, pick_array(step)), 'short')
 

@@ -69,7 +69,8 @@ class Volume:
         if self.origin:
             return self.origin.may_fail(node) or failed >= set(self.arrays)
         may_lack_current_leg = len(failed) > 1 or failed and traits & {'copy', 'offline'}
-        return may_lack_current_leg and not rig.has_module(node)
+        # The module waits for a dead leg, but a shrunken LUN still serves part of its leg.
+        return may_lack_current_leg and (not rig.has_module(node) or 'short' in traits)
 
     async def open(self):
         """Starts a writer on each node where the LV is active. No command may be in progress."""
