@@ -37,6 +37,18 @@ echo '== active'
 repairs_by_name a b
 resyncs_by_name a b
 
+echo '== a repair still counts when another node takes over its scrub'
+on 1 lvchange -aln vg/data
+on 2 cmirrorctl resync pause vg/data
+damage a
+bg 2 scrub cmirrorctl scrub start --wait --repair vg/data
+wait_for 60 'the repair' on 2 'dmsetup status vg-data | grep -qw 3/4'
+on 1 lvchange -aly vg/data
+on 2 cmirrorctl resync resume vg/data
+bg_wait scrub 120
+scrub_is 1 data '.result == "repaired" and .repaired_bytes == 512'
+check_good a b
+
 echo '== inactive'
 on 1 lvchange -an vg/data
 repairs_by_name b a

@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "daemons/clvmd/scrub/scrub.h"
@@ -56,6 +57,13 @@ void scrub_deactivate(struct scrub *scrub)
 	    !temporary_is_leased(scrub->mir->top_dm_uuid))
 		(void)!temporary_end(scrub->mir->vg_name, scrub->mir->top_name, &scrub->err);
 	scrub->record.state.has_activated = false;
+}
+
+/* Another node may take over at any moment. It would find no damage, and report none. */
+static int repairs_publish(struct scrub *scrub, uint64_t repaired_sect)
+{
+	scrub->record.state.found.repaired_sect += repaired_sect;
+	return repaired_sect ? scrub_publish(scrub) : 0;
 }
 
 /* ---- unreadable sectors ---- */
@@ -141,7 +149,7 @@ static void suspects_renew(struct compare *compare, enum compare_verdict verdict
 			compare_region(compare, suspect);
 }
 
-int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect)
+int scrub_rewrite_unreadable(struct scrub *scrub)
 {
 	uint64_t end_ms = cm_clock_ms() + REWRITE_MS;
 	struct batch batch = { .is_full = true };
@@ -158,9 +166,11 @@ int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect)
 		if (!batch.ranges.count)
 			break;
 		r = ranges_rewrite(scrub, &batch.ranges);
+		if (!r)
+			r = repairs_publish(scrub, ranges_verify(scrub, &batch.ranges,
+								 cm_clock_ms() >= end_ms));
 		if (r)
 			return r;
-		*repaired_sect += ranges_verify(scrub, &batch.ranges, cm_clock_ms() >= end_ms);
 	}
 	suspects_renew(&scrub->compare, COMPARE_UNREADABLE);
 	return 0;
@@ -177,7 +187,7 @@ static uint32_t bad_header_count(const struct mir *mir)
 }
 
 /* Any change rewrites the headers. It could not resume if that failed on the only copy. */
-int scrub_rewrite_headers(struct scrub *scrub, struct scrub_counts *found)
+int scrub_rewrite_headers(struct scrub *scrub)
 {
 	uint64_t before = bad_header_count(scrub->mir), after;
 	int r = before && before < scrub->mir->log_count ? ranges_rewrite(scrub, NULL) : 0;
@@ -185,12 +195,11 @@ int scrub_rewrite_headers(struct scrub *scrub, struct scrub_counts *found)
 	if (r || !before)
 		return r;
 	after = bad_header_count(scrub->mir);
-	found->unreadable_sect += after * DISK_PAGE_BYTES / 512;
-	found->repaired_sect += (before > after ? before - after : 0) * DISK_PAGE_BYTES / 512;
+	scrub->record.state.found.unreadable_sect += after * DISK_PAGE_BYTES / 512;
 	if (after)
 		work_say("log %s/%s: the header of a log copy is unreadable, replace its disk",
 			 scrub->mir->vg_name, scrub->mir->lv_name);
-	return 0;
+	return repairs_publish(scrub, (before - MIN(before, after)) * DISK_PAGE_BYTES / 512);
 }
 
 /* ---- differing regions ---- */
@@ -212,7 +221,7 @@ static uint64_t differing_count(struct scrub *scrub,
 }
 
 /* A resync would copy from the first leg, and other legs may be wrong elsewhere in the region. */
-int scrub_rewrite_outvoted(struct scrub *scrub, uint64_t *repaired_sect)
+int scrub_rewrite_outvoted(struct scrub *scrub)
 {
 	uint64_t before = differing_count(scrub, vote_is_needed), after, at_sect = 0;
 	char request[VOTE_REQUEST_BYTES];
@@ -224,9 +233,10 @@ int scrub_rewrite_outvoted(struct scrub *scrub, uint64_t *repaired_sect)
 	if (r || !at_sect)
 		return r;
 	after = differing_count(scrub, vote_is_needed);
-	*repaired_sect += before > after ? before - after : 0;
-	suspects_renew(&scrub->compare, COMPARE_DIFFER);
-	return 0;
+	r = repairs_publish(scrub, before - MIN(before, after));
+	if (!r)
+		suspects_renew(&scrub->compare, COMPARE_DIFFER);
+	return r;
 }
 
 static bool needs_resync(const struct compare_suspect *suspect)
@@ -249,12 +259,13 @@ static int cmirrord_ask(struct scrub *scrub, const char *text, bool *is_sent)
 			       &scrub->err);
 }
 
-/* Returns when all nodes have these regions out of sync. */
-static int regions_mark(struct scrub *scrub, const char *request)
+/* Returns when all nodes have these regions out of sync. Sets *@is_begun if they may have. */
+static int regions_mark(struct scrub *scrub, const char *request, bool *is_begun)
 {
 	bool is_sent;
 	int r = cmirrord_ask(scrub, request, &is_sent);
 
+	*is_begun |= !r;
 	for (uint32_t i = 0; !r && i < SENT_STEPS; i++) {
 		(void)poll(NULL, 0, SENT_STEP_MS);
 		r = cmirrord_ask(scrub, "levels", &is_sent);
@@ -265,10 +276,11 @@ static int regions_mark(struct scrub *scrub, const char *request)
 	return -EAGAIN;
 }
 
-int scrub_resync_differing(struct scrub *scrub, uint64_t *repaired_sect)
+int scrub_resync_differing(struct scrub *scrub)
 {
 	char request[COMPARE_REQUEST_BYTES];
 	uint64_t differing = scrub->cannot_write ? 0 : differing_count(scrub, needs_resync);
+	bool is_begun = false;
 	size_t at = 0;
 	int r;
 
@@ -278,11 +290,11 @@ int scrub_resync_differing(struct scrub *scrub, uint64_t *repaired_sect)
 	if (r || scrub->cannot_write)
 		return r;
 	while (!r && compare_resync_request(&scrub->compare, needs_resync, &at, request))
-		r = regions_mark(scrub, request);
-	if (r)
-		return r;
-	*repaired_sect += differing;
-	r = scrub_await(scrub);
+		r = regions_mark(scrub, request, &is_begun);
+	if (is_begun)
+		r = repairs_publish(scrub, differing) ?: r;
+	if (!r)
+		r = scrub_await(scrub);
 	if (!r)
 		suspects_renew(&scrub->compare, COMPARE_DIFFER);
 	return r;

@@ -67,13 +67,13 @@ int scrub_await(struct scrub *scrub) CM_MUST_CHECK;
 /* Confirms, repairs and counts the suspects of scrub->compare, and advances the state. */
 int scrub_judge(struct scrub *scrub) CM_MUST_CHECK;
 
-/* ---- repair.c; these three compare the suspects anew, and add to *@repaired_sect ---- */
+/* ---- repair.c; these publish what they have repaired, and compare those suspects anew ---- */
 
-int scrub_rewrite_unreadable(struct scrub *scrub, uint64_t *repaired_sect) CM_MUST_CHECK;
-int scrub_rewrite_outvoted(struct scrub *scrub, uint64_t *repaired_sect) CM_MUST_CHECK;
-int scrub_resync_differing(struct scrub *scrub, uint64_t *repaired_sect) CM_MUST_CHECK;
+int scrub_rewrite_unreadable(struct scrub *scrub) CM_MUST_CHECK;
+int scrub_rewrite_outvoted(struct scrub *scrub) CM_MUST_CHECK;
+int scrub_resync_differing(struct scrub *scrub) CM_MUST_CHECK;
 /* The log's header is the one block that it cannot do without, and that normal use never tests. */
-int scrub_rewrite_headers(struct scrub *scrub, struct scrub_counts *found) CM_MUST_CHECK;
+int scrub_rewrite_headers(struct scrub *scrub) CM_MUST_CHECK;
 /* Ends the temporary activation that they may have needed. */
 void scrub_deactivate(struct scrub *scrub);
 

@@ -283,11 +283,8 @@ static int repair_prepare(struct scrub *scrub, struct baseline *baseline)
 
 static int window_repair(struct scrub *scrub, struct baseline *baseline)
 {
-	uint64_t *repaired_sect = &scrub->record.state.found.repaired_sect;
-
-	return repair_prepare(scrub, baseline) ?: scrub_rewrite_outvoted(scrub, repaired_sect) ?:
-	       rounds_run(scrub) ?: scrub_resync_differing(scrub, repaired_sect) ?:
-	       rounds_run(scrub);
+	return repair_prepare(scrub, baseline) ?: scrub_rewrite_outvoted(scrub) ?:
+	       rounds_run(scrub) ?: scrub_resync_differing(scrub) ?: rounds_run(scrub);
 }
 
 static int window_judge(struct scrub *scrub, struct baseline *baseline)
@@ -301,9 +298,9 @@ static int window_judge(struct scrub *scrub, struct baseline *baseline)
 	if (!r && scrub_differs(&scrub->record))
 		r = snapshots_tag(scrub);
 	if (!r && !scrub->record.state.done_sect)
-		r = scrub_rewrite_headers(scrub, found);
+		r = scrub_rewrite_headers(scrub);
 	if (!r)
-		r = scrub_rewrite_unreadable(scrub, &found->repaired_sect);
+		r = scrub_rewrite_unreadable(scrub);
 	if (!r)
 		r = rounds_run(scrub);
 	if (!r && scrub->repairs)
