@@ -120,6 +120,8 @@ void cmk_thaw(struct cmk_log *log, u64 id, const u64 *region)
 		return;
 	if (region) {
 		region_thaw(log, freeze, *region);
+		if (!freeze->is_told)
+			cmk_clerk_wake(log);
 	} else {
 		for (r = freeze->lo; r < freeze->hi; r++)
 			region_thaw(log, freeze, r);
@@ -130,9 +132,15 @@ void cmk_thaw(struct cmk_log *log, u64 id, const u64 *region)
 	voids_retell(log);
 }
 
+/* A region that has left the claim takes new writes, so it may never become quiet. */
 static bool is_quiet(const struct cmk_log *log, const struct cmk_freeze *freeze)
 {
-	return find_next_bit(log->dirty, freeze->hi, freeze->lo) >= freeze->hi;
+	unsigned long r = freeze->lo;
+
+	for_each_set_bit_from(r, log->dirty, freeze->hi)
+		if (freezes(freeze, r))
+			return false;
+	return true;
 }
 
 static void freeze_tell(struct cmk_log *log, struct cmk_freeze *freeze)

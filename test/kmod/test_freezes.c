@@ -43,6 +43,22 @@ static void test_in_flight(struct kt *kt)
 	thaw(kt, CLAIM);
 }
 
+/* Another node's write has taken the region out of the claim. */
+static void test_in_flight_and_out(struct kt *kt)
+{
+	pid_t pid = kt_write_start(12, 5);
+	const uint64_t region = 12;
+
+	kt_cover_await_write(kt, "LEG1");
+	kt_asked_reset(kt);
+	IS_INT(kmc_freeze(kt->kmc, kt->luid, CLAIM, 12, 14, 10000, 0), 0, "a freeze");
+	IS_INT(kmc_thaw(kt->kmc, kt->luid, CLAIM, &region), 0, "loses the region that is written");
+	OK(kt_pump(kt, CMIRROR_ASK_FROZEN, kt_bound_ms(500)), "and has its result");
+	IS_INT(kt_wait(kt, pid, 0), -1, "before the write has ended");
+	IS_INT(kt_wait(kt, pid, END_MS), 0, "it ends");
+	thaw(kt, CLAIM);
+}
+
 static void test_told_as_written(struct kt *kt)
 {
 	pid_t pid = kt_write_start(12, 2), next;
@@ -132,6 +148,7 @@ int main(void)
 	kt_cover(&kt, "LEG1");
 	IS_INT(kt_create(&kt, false), 0, "create");
 	test_in_flight(&kt);
+	test_in_flight_and_out(&kt);
 	test_told_as_written(&kt);
 	kt_cover_set(&kt, "LEG1", KT_GOOD, 0);
 	test_two(&kt);

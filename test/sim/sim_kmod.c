@@ -435,7 +435,7 @@ static void freezes_look(struct sim_mirror *m)
 		uint64_t written = km->dirty & range(freeze->lo, freeze->hi);
 
 		if (!freeze->id || freeze->is_told ||
-		    (written && m->nd->s->now_us < freeze->deadline_us &&
+		    (written & frozen_by(freeze) && m->nd->s->now_us < freeze->deadline_us &&
 		     m->nd->s->opts.mutant != MUT_EARLY_FREEZE))
 			continue;
 		if (written && sim_mutant(m->nd->s, MUT_EARLY_FREEZE, 1))
