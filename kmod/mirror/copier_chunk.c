@@ -153,8 +153,6 @@ static u32 grains_to_compare(const struct copier_chunk *chunk, u32 leg_nr)
 	u32 *mismatches = &chunk->copier->leg[leg_nr].mismatches;
 	bool is_similar = chunk->job->similar & BIT(leg_nr);
 
-	if (!READ_ONCE(resync_compare) || (chunk->job->forced & BIT(leg_nr)))
-		return 0;
 	if (is_similar && chunk->nonzero && *mismatches >= MISMATCHES_MAX)
 		is_similar = !(++*mismatches % SAMPLE_PERIOD);
 	return is_similar ? all_grains(chunk) : all_grains(chunk) & ~chunk->nonzero;
@@ -165,6 +163,7 @@ static u32 grains_to_compare(const struct copier_chunk *chunk, u32 leg_nr)
 static void source_was_read(struct copier_chunk *chunk)
 {
 	struct copier_job *job = chunk->job;
+	unsigned long compared = READ_ONCE(resync_compare) ? job->destinations & ~job->forced : 0;
 	unsigned long nr;
 
 	if (chunk->read.status) {
@@ -173,9 +172,10 @@ static void source_was_read(struct copier_chunk *chunk)
 		if (job->read_failed)
 			return;
 	}
-	chunk->nonzero = differing_grains(chunk, all_grains(chunk), NULL);
+	if (compared)
+		chunk->nonzero = differing_grains(chunk, all_grains(chunk), NULL);
 	for_each_set_bit(nr, &job->destinations, COPIER_LEGS_MAX) {
-		chunk->unchecked[nr] = grains_to_compare(chunk, nr);
+		chunk->unchecked[nr] = compared & BIT(nr) ? grains_to_compare(chunk, nr) : 0;
 		leg_write(chunk, nr, all_grains(chunk) & ~chunk->unchecked[nr]);
 	}
 }
