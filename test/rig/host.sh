@@ -209,16 +209,23 @@ node_run() {
 
 node_wait() { node_run "$1" -w $((60 * RIG_SLOW)) true; }
 
-# node_kill N: ends the node like a power switch. Returns 0 only when it is proven gone.
-node_kill() { node_power_off "$1" && node_left_nothing "$1"; }
+# node_kill N...: ends the nodes like a power switch. Returns 0 only when they are proven gone.
+node_kill() {
+	local n
+	node_power_off "$@" || return
+	for n; do node_left_nothing "$n" || return; done
+}
 
 node_power_off() {
-	local n=$1 pid
-	if { read -r pid < "$RIG_DIR/nodes/$n.pid"; } 2> /dev/null; then
+	local n pid
+	for n; do
+		{ read -r pid < "$RIG_DIR/nodes/$n.pid"; } 2> /dev/null || continue
 		# In a paused node, only the process that kills the others continues.
 		{ kill -USR1 "$pid" && kill -CONT "$pid"; } 2> /dev/null || true
+	done
+	for n; do
 		rig_until 20 node_gone "$n" || { rig_say "node $n does not die"; return 1; }
-	fi
+	done
 }
 
 node_gone() { ! node_lives "$1"; }

@@ -104,12 +104,15 @@ fails() {
 
 # --- nodes: death, birth, network ------------------------------------------------------------
 
-# crash N: power off, at once. Returns when it is proven that nothing of the node is left.
+# crash N...: power off, all at once. Returns when it is proven that nothing of them is left.
 crash() {
-	rig_need_node "${1-}" || return
-	node_lives "$1" || { rig_say "crash: node $1 does not run"; return 1; }
-	coverage_save "$1"
-	( flock 9 && node_kill "$1" ) 9> "$RIG_DIR/fence/lock"
+	local n
+	for n in "${@-}"; do
+		rig_need_node "$n" || return
+		node_lives "$n" || { rig_say "crash: node $n does not run"; return 1; }
+		coverage_save "$n"
+	done
+	( flock 9 && node_kill "$@" ) 9> "$RIG_DIR/fence/lock"
 }
 
 # start N: boots a dead node afresh: same id, same disks, nothing else of its former life.

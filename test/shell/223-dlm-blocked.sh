@@ -63,7 +63,7 @@ ct_wait 2 10 'owned y ok'
 
 # all dead, two come back: node 3 is fenced before anybody has a lock
 fence_mode hold
-for n in 1 2; do crash $n; done
+crash 1 2
 for n in 1 2; do start $n; done
 on_each "1 2" corosync
 both() { on "$1" "corosync-quorumtool -s | grep -q 'Total votes: *2'"; }

@@ -30,7 +30,7 @@ says 3 "verify $log" ': good: the header and 8 pages' # two of them are leg reco
 bg 1 write1 verify write --dev /dev/vg/data --area 1536:2048 --seconds 100 --rate 100
 bg 2 write2 verify write --dev /dev/vg/data --area 5120:6144 --seconds 100 --rate 100
 wait_for 30 "marks" on 3 "cmirror-logdump show $log | grep -q '^  *3 10-11\$'"
-for n in 1 2 3; do crash $n; done
+crash 1 2 3
 for n in 1 2; do bg_wait write$n > /dev/null || :; done
 for n in 1 2 3; do start $n; done
 cluster_up

@@ -29,7 +29,7 @@ wait_sync vg/data
 on 1 'pvmove -i1 -n data /dev/mapper/a /dev/mapper/b && lvchange --syncaction check vg/data'
 
 echo "== and after a power failure of the others"
-for n in 1 2; do crash $n; done
+crash 1 2
 arrays_boot '1 2' a b c d
 on 1 cmirrorctl policy vg --mirrors 1 --activation local
 on 2 lvcreate -qq -L 4M -n guest vg

@@ -32,7 +32,7 @@ on 1 lvchange -aly vg/data
 holds 1 data kept
 
 echo "== both lose power"
-for n in 1 2; do crash $n; done
+crash 1 2
 arrays_boot '1 2' b
 proxy_on '1 2'
 check_refusal 1 'may be stale' lvchange -aly vg/spare

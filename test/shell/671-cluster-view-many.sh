@@ -40,4 +40,4 @@ for n in 1 2; do
 	fits
 done
 trap - EXIT	# handing 200 mirrors over to plain LVM takes too long
-for n in 1 2; do crash $n; done
+crash 1 2

@@ -17,9 +17,7 @@ for lv in data later; do
 	on 2 "echo torn $RANDOM | dd of=/dev/mapper/vg-${lv}_mimage_1 bs=4k seek=1500 \
 		conv=sync,nocreat oflag=direct status=none"
 done
-pause 1
-crash 2
-crash 1
+crash 1 2
 for lv in data later; do bg_wait $lv || :; done
 for n in 1 2; do start $n; done
 on_all 'cp /etc/machine-id /run/machine-id.rig

@@ -113,7 +113,7 @@ fault_split() {
 fault_power() {
 	local array n begin
 	writers_begin "the power fails"
-	for n in 1 2 3; do crash $n; done
+	crash 1 2 3
 	for array in a b c; do san_kill $array; done
 	for n in 1 2; do node_boot $n; done
 	for n in 1 2; do node_wait $n; done

@@ -49,7 +49,7 @@ heals_on a two
 clone_check two
 
 echo "== after a power failure, only the stored WWID tells them apart"
-for n in 1 2; do crash $n; done
+crash 1 2
 arrays_boot '1 2' a b
 san_paths_wait b2 2
 on 1 lvchange -ay vg/data

@@ -47,7 +47,7 @@ for n in 1 2 3; do reads_pattern $n || die "node $n reads other data"; done
 snapshot_write 2 40001
 for n in 1 2 3; do scatter_start $n $n; done
 for n in 1 2 3; do wait_for 60 "writes of node $n" has_written $n; done
-for n in 1 2 3; do crash $n; done
+crash 1 2 3
 restart
 
 echo "dm-snapshot reads the cluster's store"

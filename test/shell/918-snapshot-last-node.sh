@@ -38,7 +38,7 @@ cluster_up
 vg_up
 
 fence_mode hold
-for n in 1 2; do crash $n; done
+crash 1 2
 wait_for 40 "loss of quorum on node 3" no_quorum
 # More reads than the kernel's window has slots, of chunks that it does not know to be copied.
 bg 3 reads "seq 301 380 | xargs -P 80 -I @ \

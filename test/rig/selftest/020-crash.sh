@@ -53,5 +53,6 @@ sleep 1
 bg_runs late
 resume 2
 [ "$(bg_wait late 10)" = "still there" ]
-crash 1
-crash 2
+crash 1 2
+fails alive 1
+fails alive 2

@@ -128,8 +128,9 @@ static void wait_signal(const struct box *b, pid_t pid, time_t end)
 	sig = sigtimedwait(&b->waited, &info, &left);
 	if (sig == SIGUSR1 && getpid() == 1)
 		kill(-1, SIGKILL);
-	/* A ^C goes from the terminal to the whole foreground group, COMMAND included. */
-	else if (sig > 0 && sig != SIGCHLD && info.si_code != SI_KERNEL)
+	/* A ^C goes to the whole foreground group, which COMMAND leaves only with -s. */
+	else if (sig > 0 && sig != SIGCHLD &&
+		 (info.si_code != SI_KERNEL || (b->own_session && getpid() == 1)))
 		kill(pid, sig);
 }
 
@@ -168,7 +169,7 @@ static int supervise(const struct box *b, pid_t pid)
 
 static int run_command(const struct box *b)
 {
-	struct box init = { .waited = b->waited };
+	struct box init = { .waited = b->waited, .own_session = b->own_session };
 	pid_t pid = fork();
 
 	if (pid < 0)

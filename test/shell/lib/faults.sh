@@ -27,7 +27,7 @@ die_of_power() { # die_of_power NODE...
 	local n before=() start_ms
 	start_ms=$(now_ms)
 	for n; do before[n]=$(fencings "$n"); done
-	for n; do crash "$n"; done
+	crash "$@"
 	dead="$dead $*"
 	[ $((2 * $(rig_live | wc -l))) -gt "$RIG_NODES" ] || return 0
 	for n; do wait_for 60 "fencing of node $n" fenced_since "$n" "${before[n]}"; done
