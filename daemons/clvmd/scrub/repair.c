@@ -59,11 +59,18 @@ void scrub_deactivate(struct scrub *scrub)
 	scrub->record.state.has_activated = false;
 }
 
-/* Another node may take over at any moment. It would find no damage, and report none. */
-static int repairs_publish(struct scrub *scrub, uint64_t repaired_sect)
+/*
+ * Another node may take over at any moment. It would find no damage, and report none. A failure
+ * shows again at the end of the window, which must first tag the snapshots that are suspect.
+ */
+static void repairs_publish(struct scrub *scrub, uint64_t repaired_sect)
 {
+	struct cm_errmsg reason = scrub->err;
+
 	scrub->record.state.found.repaired_sect += repaired_sect;
-	return repaired_sect ? scrub_publish(scrub) : 0;
+	if (repaired_sect)
+		(void)!scrub_publish(scrub);
+	scrub->err = reason;
 }
 
 /* ---- unreadable sectors ---- */
@@ -166,11 +173,10 @@ int scrub_rewrite_unreadable(struct scrub *scrub)
 		if (!batch.ranges.count)
 			break;
 		r = ranges_rewrite(scrub, &batch.ranges);
-		if (!r)
-			r = repairs_publish(scrub, ranges_verify(scrub, &batch.ranges,
-								 cm_clock_ms() >= end_ms));
 		if (r)
 			return r;
+		repairs_publish(scrub,
+				ranges_verify(scrub, &batch.ranges, cm_clock_ms() >= end_ms));
 	}
 	suspects_renew(&scrub->compare, COMPARE_UNREADABLE);
 	return 0;
@@ -199,7 +205,8 @@ int scrub_rewrite_headers(struct scrub *scrub)
 	if (after)
 		work_say("log %s/%s: the header of a log copy is unreadable, replace its disk",
 			 scrub->mir->vg_name, scrub->mir->lv_name);
-	return repairs_publish(scrub, (before - MIN(before, after)) * DISK_PAGE_BYTES / 512);
+	repairs_publish(scrub, (before - MIN(before, after)) * DISK_PAGE_BYTES / 512);
+	return 0;
 }
 
 /* ---- differing regions ---- */
@@ -233,10 +240,9 @@ int scrub_rewrite_outvoted(struct scrub *scrub)
 	if (r || !at_sect)
 		return r;
 	after = differing_count(scrub, vote_is_needed);
-	r = repairs_publish(scrub, before - MIN(before, after));
-	if (!r)
-		suspects_renew(&scrub->compare, COMPARE_DIFFER);
-	return r;
+	repairs_publish(scrub, before - MIN(before, after));
+	suspects_renew(&scrub->compare, COMPARE_DIFFER);
+	return 0;
 }
 
 static bool needs_resync(const struct compare_suspect *suspect)
@@ -292,7 +298,7 @@ int scrub_resync_differing(struct scrub *scrub)
 	while (!r && compare_resync_request(&scrub->compare, needs_resync, &at, request))
 		r = regions_mark(scrub, request, &is_begun);
 	if (is_begun)
-		r = repairs_publish(scrub, differing) ?: r;
+		repairs_publish(scrub, differing);
 	if (!r)
 		r = scrub_await(scrub);
 	if (!r)
