@@ -61,7 +61,11 @@ on 1 "lvcreate -y -m1 --alloc anywhere -L 4M -n kept vg $pv/b && cmirrorctl acce
 on 1 cmirrorctl policy vg --apply
 arrays_are kept 'b b'
 view_wait 1 verdict ok
+# A node that cannot report for a while does not make its mirrors unknown.
+on 1 pkill -STOP -ox clvmd
+bg 1 thaw 'sleep 8; pkill -CONT -ox clvmd'
 on 1 cmirrorctl accept-risk --delete vg/kept
+bg_wait thaw
 view_wait 1 verdict 'warning legs-share-pv'
 on 1 cmirrorctl policy vg --apply
 for lv in data both kept; do arrays_are $lv 'a b'; done

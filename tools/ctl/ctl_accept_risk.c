@@ -41,6 +41,10 @@ static bool view_is_behind(const json_t *view, const char *vg, uint64_t seqno)
 	DOC_EACH(entry, doc_get(view, "vgs"))
 		if (doc_is(entry, "name", vg))
 			return doc_number(entry, "seqno") < seqno;
+	/* The VG exists, so it may only be missing because a node is too busy to report. */
+	DOC_EACH(node, doc_get(view, "nodes"))
+		if (seqno && doc_is(node, "state", "unknown"))
+			return true;
 	return false;
 }
 
@@ -179,7 +183,7 @@ static const char *refusal(const json_t *view, const char *name, bool removes, j
 int verb_accept_risk(const struct call *call, struct cm_errmsg *err)
 {
 	json_auto_t *view = NULL, *kinds = json_object();
-	int r = cluster_view_get(&view, err);
+	int r = cluster_view_await(&view, err);
 
 	for (char **name = call->names; !r && *name; name++)
 		r = view_catch_up(&view, *name, err);

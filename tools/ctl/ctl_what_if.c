@@ -116,7 +116,7 @@ const char *reported_arrays_expand(const char *list)
 	size_t bytes;
 	FILE *out;
 
-	if (!strchr(list, '@') || !strchr(list, ':') || cluster_view_get(&view, &ignored))
+	if (!strchr(list, '@') || !strchr(list, ':') || cluster_view_await(&view, &ignored))
 		return list;
 	out = open_memstream(&expanded, &bytes);
 	for (char *rest = strdupa(list); out && rest;) {
