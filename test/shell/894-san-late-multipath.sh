@@ -47,7 +47,7 @@ guards_wait 6
 echo "== node 2 has never seen the LUN, and its multipathd is late"
 on 2 vgchange -qq -aln vg
 portal 2 --logout
-on 2 multipathd shutdown
+on 2 pkill -x multipathd
 wait_for 30 "the end of multipathd" on 2 '! pgrep -x multipathd'
 on 2 'udevadm settle && dmsetup remove --retry b && multipath -W'
 on 2 vgchange -qq -aly vg
