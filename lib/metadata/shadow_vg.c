@@ -41,6 +41,7 @@ static struct {
 	uint64_t first_bytes;		/* of the PV with the metadata */
 	shadow_edit_fn *supposed;
 	const void *supposed_ctx;
+	bool is_urgent, is_unfinished;	/* see shadow_vg_hurry() */
 } shadow = { .pvs.vg_uuid = UUID_PREFIX "VG0000" };
 
 /* One command. The texts are those of the real VG. */
@@ -108,6 +109,27 @@ void shadow_vg_suppose(shadow_edit_fn *edit, const void *ctx)
 {
 	shadow.supposed = edit;
 	shadow.supposed_ctx = ctx;
+}
+
+void shadow_vg_hurry(void)
+{
+	shadow.is_urgent = true;
+}
+
+/* LVM may have committed since, so the text comes from the disks. */
+void shadow_vg_catch_up(const struct vgtext_pvs *pvs)
+{
+	struct cm_errmsg ignored;
+	uint64_t seqno;
+	char *text;
+
+	if (shadow.is_unfinished &&
+	    !vgtext_read(pvs, shadow.vg_name, pvs->vg_uuid, &text, &seqno, &ignored)) {
+		vgtext_write_finish(pvs, text);
+		free(text);
+	}
+	shadow.is_urgent = false;
+	shadow.is_unfinished = false;
 }
 
 /* ---- the devices ---- */
@@ -345,6 +367,19 @@ static int restore(struct run *run, char *text, struct cm_errmsg *err)
 	return r;
 }
 
+static int text_write(const char *text, struct cm_errmsg *err)
+{
+	int r;
+
+	if (!shadow.is_urgent)
+		return vgtext_write(shadow.real, text, err);
+	r = vgtext_write_start(shadow.real, text, err);
+	if (r != VGTEXT_WRITE_UNFINISHED)
+		return r;
+	shadow.is_unfinished = true;
+	return 0;
+}
+
 /* With the archive and the backup that LVM would have written. */
 static int commit(const struct run *run, lvm_message_fn *message, struct cm_errmsg *err)
 {
@@ -358,7 +393,7 @@ static int commit(const struct run *run, lvm_message_fn *message, struct cm_errm
 	if (config && strcmp(name, "vgcfgrestore") != 0)
 		r = archive_store(config, ARCHIVE_BEFORE, run->before, shadow.vg_name, name, err);
 	if (!r)
-		r = vgtext_write(shadow.real, run->after, err);
+		r = text_write(run->after, err);
 	if (!r && config &&
 	    archive_store(config, ARCHIVE_AFTER, run->after, shadow.vg_name, name, err)) {
 		cm_err_wrap(err, "WARNING");

@@ -38,6 +38,13 @@ void shadow_vg_suppose(shadow_edit_fn *edit, const void *ctx);
  */
 lvm_exec_fn shadow_vg_exec;
 
+/*
+ * While writers wait, commits leave out the flagged and offline PVs, which may be slow. The caller
+ * lets those catch up before it releases the VG lock. @pvs is the present list of the same VG.
+ */
+void shadow_vg_hurry(void);
+void shadow_vg_catch_up(const struct vgtext_pvs *pvs);
+
 /* Removes the loop devices, which otherwise serve later commands until the process ends. */
 void shadow_vg_close(void);
 

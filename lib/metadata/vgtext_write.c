@@ -208,7 +208,7 @@ static int in_service_commit(const struct vgtext_pvs *pvs, const char *text, uin
 	return r;
 }
 
-/* Writers may be waiting, so these PVs are left out once the commit stands and they prove slow. */
+/* The caller holds the VG lock, so a slow PV is left out once the commit stands. */
 static void out_of_service_commit(const struct vgtext_pvs *pvs, const char *text,
 				  struct outcome *outcome)
 {
@@ -228,7 +228,7 @@ static void out_of_service_commit(const struct vgtext_pvs *pvs, const char *text
 	}
 }
 
-int vgtext_write(const struct vgtext_pvs *pvs, const char *text, struct cm_errmsg *err)
+int vgtext_write_start(const struct vgtext_pvs *pvs, const char *text, struct cm_errmsg *err)
 {
 	struct outcome outcome = {};
 	uint32_t area_count = 0;
@@ -236,13 +236,32 @@ int vgtext_write(const struct vgtext_pvs *pvs, const char *text, struct cm_errms
 
 	cm_err_set(err, "no physical volume has accepted the new metadata");
 	r = in_service_commit(pvs, text, &area_count, &outcome, err);
+	if (r)
+		return r;
+	if (outcome.is_committed)
+		return VGTEXT_WRITE_UNFINISHED;
 	/*
 	 * The other PVs may be switched off next, so they must not be alone with the newest text.
 	 * But a commit that can still land must not count as failed.
 	 */
-	if (!r && (outcome.is_committed || outcome.may_land || !area_count))
+	if (outcome.may_land || !area_count)
 		out_of_service_commit(pvs, text, &outcome);
-	return r || outcome.is_committed ? r : -EIO;
+	return outcome.is_committed ? 0 : -EIO;
+}
+
+void vgtext_write_finish(const struct vgtext_pvs *pvs, const char *text)
+{
+	out_of_service_commit(pvs, text, &(struct outcome){ .is_committed = true });
+}
+
+int vgtext_write(const struct vgtext_pvs *pvs, const char *text, struct cm_errmsg *err)
+{
+	int r = vgtext_write_start(pvs, text, err);
+
+	if (r != VGTEXT_WRITE_UNFINISHED)
+		return r;
+	vgtext_write_finish(pvs, text);
+	return 0;
 }
 
 int vgtext_format(int fd, uint64_t len_bytes, const char *uuid, const char *text)

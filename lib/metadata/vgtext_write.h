@@ -17,6 +17,15 @@ int vgtext_write(const struct vgtext_pvs *pvs, const char *text,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
+ * The same in two steps, under one hold of the lock. If the first returns VGTEXT_WRITE_UNFINISHED,
+ * the commit stands, and the second gives the newest text to the flagged and offline PVs.
+ */
+#define VGTEXT_WRITE_UNFINISHED 1
+int vgtext_write_start(const struct vgtext_pvs *pvs, const char *text,
+		       struct cm_errmsg *err) CM_MUST_CHECK;
+void vgtext_write_finish(const struct vgtext_pvs *pvs, const char *text);
+
+/*
  * Makes the file @fd of @len_bytes a PV with the dashed @uuid. With a @text, the rest of the file
  * is a metadata area that holds it. Returns 0, -ENOSPC or an error of pwrite().
  */

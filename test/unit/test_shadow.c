@@ -111,7 +111,7 @@ static void test_write(const char *text, struct vgtext_pvs *pvs)
 {
 	static char path[3][32];
 	bool is_atomic = true;
-	char header[512];
+	char header[512], *next;
 	int fd[3];
 
 	pvs_format(text, pvs, fd, path);
@@ -131,10 +131,16 @@ static void test_write(const char *text, struct vgtext_pvs *pvs)
 	OK(!commit(text, pvs, 60, 0) && seqno_on(pvs, 0) == 60, "an offline PV may fail");
 	pvs->pv[2].path = path[2];
 	OK(!commit(text, pvs, 61, 0) && seqno_on(pvs, 2) == 61, "or else gets the text");
+	next = metadata_replaced(text, "seqno = 14", "seqno = 62");
+	IS_INT(vgtext_write_start(pvs, next, &err), VGTEXT_WRITE_UNFINISHED, "a first step");
+	OK(seqno_on(pvs, 0) == 62 && seqno_on(pvs, 2) == 61, "leaves the offline PV out");
+	vgtext_write_finish(pvs, next);
+	IS_U64(seqno_on(pvs, 2), 62, "and the second gives it the text");
+	free(next);
 	pvs->pv[2].path = path[0];
 	pvs->pv[2].is_offline = false;
 	pvs->pv[2].is_flagged = true;
-	OK(!commit(text, pvs, 62, 0) && seqno_on(pvs, 0) == 62, "a flagged PV may fail");
+	OK(!commit(text, pvs, 63, 0) && seqno_on(pvs, 0) == 63, "a flagged PV may fail");
 }
 
 /* @mask has a bit for each copy that is to count as damaged. */

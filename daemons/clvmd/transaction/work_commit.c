@@ -19,6 +19,7 @@
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
 #include "lib/activate/data_device.h"
+#include "lib/metadata/shadow_vg.h"
 
 static const struct lv_kind *kind = &mirror_kind;
 
@@ -121,8 +122,10 @@ static int commit_go(struct work *w, struct cm_errmsg *err)
 {
 	bool is_synced = false;
 	unsigned int synced, bit = 1;
-	int r = kind->commit->commit(w, &is_synced, err);
+	int r;
 
+	shadow_vg_hurry();
+	r = kind->commit->commit(w, &is_synced, err);
 	if (r)		/* released when that is said, and all are resumed: commit_settle() */
 		return r;
 	synced = is_synced;
@@ -131,8 +134,15 @@ static int commit_go(struct work *w, struct cm_errmsg *err)
 	(void)snprintf(w->note, sizeof(w->note), "%u %llu", synced,
 		       (unsigned long long)w->mir->seqno);
 	release(true);
-	work_vg_unlock();
+	work_vg_recheck();	/* This flushes the commit before anybody relies on it. */
 	return 0;
+}
+
+/* The nodes resume meanwhile, so that no writer waits for a slow PV that is out of service. */
+static void commit_after_go(struct work *w)
+{
+	shadow_vg_catch_up(w->pvs);
+	work_vg_unlock();
 }
 
 static int commit_undo(struct work *w, struct cm_errmsg *err)
@@ -154,6 +164,6 @@ static void commit_settle(void)
 }
 
 const struct work_ops work_commit_ops = {
-	.verb = "commit", .prepare = commit_prepare, .go = commit_go, .undo = commit_undo,
-	.settle = commit_settle,
+	.verb = "commit", .prepare = commit_prepare, .go = commit_go, .after_go = commit_after_go,
+	.undo = commit_undo, .settle = commit_settle,
 };

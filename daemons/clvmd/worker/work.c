@@ -244,6 +244,8 @@ static int stages_run(const struct work_ops *ops, struct work *w)
 	w->has_doubt = order.number[0];
 	r = ops->go(w, &err);
 	work_say_result("done", r, w, &err);
+	if (!r && ops->after_go)
+		ops->after_go(w);
 	if (!r && !strcmp(work_order_read().word, "undo"))
 		return take_back(ops, w);
 	return r;

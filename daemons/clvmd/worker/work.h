@@ -69,6 +69,7 @@ struct work_ops {
 	const char *verb;
 	int (*prepare)(struct work *w, struct cm_errmsg *err);
 	int (*go)(struct work *w, struct cm_errmsg *err);	/* NULL: one stage */
+	void (*after_go)(struct work *w);	/* once go has reported success; or NULL */
 	int (*undo)(struct work *w,
 		    struct cm_errmsg *err); /* after prepare or go; NULL: nothing to take back */
 	void (*settle)(void);	/* at the end, when all was said: what nobody waits for; or NULL */
