@@ -22,7 +22,7 @@ static void probe(struct run *run, dev_t dev)
 
 	if (!found.is_unreadable) {
 		(void)snprintf(found.label, sizeof(found.label), "%s", pv_uuid[dev % DISKS]);
-		found.stamp = node.stamp;
+		found.stamp = node.disk[dev % DISKS].has_damaged_metadata ? 0 : node.stamp;
 	}
 	fact_keep(run, "", (struct fact){ .type = FACT_PROBE, .probe = found });
 }

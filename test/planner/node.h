@@ -29,7 +29,7 @@ enum disk_state { DISK_OK, DISK_FAILED, DISK_READ_ONLY, DISK_HUNG, DISK_NO_PATH,
 struct disk {
 	enum disk_state state;
 	dev_t dev;			/* modulo DISKS, it is the disk's index */
-	bool queues, is_failing;
+	bool queues, is_failing, has_damaged_metadata;
 	uint64_t probe_ms;		/* that a probe takes, beyond the usual */
 	struct path_offer offer;
 	uint64_t pathless_ms;		/* since when the ticks have seen it so; 0 = not */

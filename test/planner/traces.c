@@ -689,6 +689,13 @@ static void vgs(void)
 	STARTS(METADATA, 100, "1.2 32.3", "again after a commit that is undone between probes");
 
 	begin(1);
+	disk[0].has_damaged_metadata = true;
+	run_until(11);
+	disk[0].has_damaged_metadata = false;
+	disk[1].has_damaged_metadata = true;
+	STARTS(METADATA, 30, "5.3 15.3", "when the damage has moved to another PV between probes");
+
+	begin(1);
 	run_until(1);
 	node.stamp++;
 	node.model.probes_request_ms = node.now_ms;

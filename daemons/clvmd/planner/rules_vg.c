@@ -96,6 +96,7 @@ struct pv_survey {
 	bool has_text_read;	/* a probe has seen the metadata that was last read */
 };
 
+/* A plain sum would not change if a fault moved from one PV to another between two probes. */
 static struct pv_survey pvs_survey(const struct model_vg *vg)
 {
 	struct pv_survey survey = { .has_text_read = !vg->newest_stamp };
@@ -105,13 +106,14 @@ static struct pv_survey pvs_survey(const struct model_vg *vg)
 		uint64_t label = hash_text(hash_add(pv->dev, pv->found.is_unreadable),
 					   pv->found.label);
 
-		survey.labels += label + pv->sum.is_hung;
-		survey.stamps += pv->found.stamp;
-		survey.sizes += pv->found.size_sect;
+		label = hash_add(label, pv->sum.is_hung);
+		survey.labels += label;
+		survey.stamps += hash_add(hash_text(0, pv->uuid), pv->found.stamp);
+		survey.sizes += hash_add(hash_text(0, pv->uuid), pv->found.size_sect);
 		survey.has_text_read |= pv->found.stamp == vg->newest_stamp;
 		if (*pv->uuid &&
 		    (pv->is_missing || (pv->found_ms && strcmp(pv->found.label, pv->uuid) != 0)))
-			survey.absent += label + pv->sum.is_hung;
+			survey.absent += label;
 	}
 	return survey;
 }
