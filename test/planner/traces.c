@@ -662,6 +662,16 @@ static void purge(void)
 	STARTS(PURGE, 4000, "275.5 3875.6", "then hourly");
 }
 
+static void moving_damage(void)
+{
+	begin(1);
+	disk[0].has_damaged_metadata = true;
+	run_until(11);
+	disk[0].has_damaged_metadata = false;
+	disk[1].has_damaged_metadata = true;
+	STARTS(METADATA, 30, "5.3 15.3", "when the damage has moved to another PV between probes");
+}
+
 static void vgs(void)
 {
 	begin(2);
@@ -687,13 +697,6 @@ static void vgs(void)
 	run_until(2);
 	node.stamp--;
 	STARTS(METADATA, 100, "1.2 32.3", "again after a commit that is undone between probes");
-
-	begin(1);
-	disk[0].has_damaged_metadata = true;
-	run_until(11);
-	disk[0].has_damaged_metadata = false;
-	disk[1].has_damaged_metadata = true;
-	STARTS(METADATA, 30, "5.3 15.3", "when the damage has moved to another PV between probes");
 
 	begin(1);
 	run_until(1);
@@ -988,6 +991,7 @@ void traces_run(void)
 	shared_vgs();
 	purge();
 	late_storage();
+	moving_damage();
 	vgs();
 	domains();
 	scrubs();
