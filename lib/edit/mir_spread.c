@@ -68,19 +68,13 @@ static int pv_add(struct spread *s, const struct dm_config_node *node, enum pv_r
 	return 0;
 }
 
-static void segment_reserve(struct spread *s, const struct dm_config_node *seg)
+static void lv_reserve(struct spread *s, const struct dm_config_node *lv)
 {
-	const struct dm_config_value *v = mir_src_list(seg, "stripes");
-	int64_t len = dm_config_find_int64(seg->child, "extent_count", 0);
-	int64_t stripes = dm_config_find_int64(seg->child, "stripe_count", 1);
-
-	for (v = v ? v : mir_src_list(seg, "mirrors"); v && v->next; v = v->next->next) {
-		uint64_t start = (uint64_t)v->next->v.i;
-		uint64_t end = start + (uint64_t)(len / MAX(stripes, 1));
+	for_each_area(area, lv) {
+		uint64_t start = (uint64_t)area.start, end = start + (uint64_t)area.count;
 
 		for_each_pv(pv, s)
-			if (v->type == DM_CFG_STRING && !strcmp(v->v.str, pv->key) &&
-			    start < end && end <= pv->free.count)
+			if (!strcmp(area.below, pv->key) && start < end && end <= pv->free.count)
 				bits_clear_range(&pv->free, start, end);
 	}
 }
@@ -99,9 +93,8 @@ static int space_read(struct spread *s)
 
 		for (uint32_t nr = 0; nr < mir->leg_count; nr++)
 			is_leg |= !strcmp(lv->key, mir->leg[nr].lv_name);
-		for (const struct dm_config_node *seg = lv->child; seg && !is_leg; seg = seg->sib)
-			if (seg->child)
-				segment_reserve(s, seg);
+		if (!is_leg)
+			lv_reserve(s, lv);
 	}
 	return r;
 }

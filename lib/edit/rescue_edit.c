@@ -29,7 +29,7 @@ static void lv_flatten(struct mir_edit *e, const struct rescue_lv *lv)
 		mir_edit_segments_take(
 			node, mir_edit_child(e->lvs, (lv->copy ?: lv->remnant)->lv_name, false));
 	for_each_child(other, e->lvs) {
-		const char *store = lv_index_key(other, LV_BY_STORE);
+		const char *store = lv_section_store(other);
 
 		if ((mir && is_part_of(other->key, lv->name)) ||
 		    (is_removed && (other == node || (store && !strcmp(store, lv->name)))))

@@ -14,35 +14,22 @@ struct areas {
 	struct extent_range *at;	/* NULL while they are counted */
 };
 
-static void segment_add(const struct dm_config_node *seg, const char *pv_key, struct areas *used)
-{
-	const struct dm_config_value *area = mir_src_list(seg, "stripes");
-	int64_t len = dm_config_find_int64(seg->child, "extent_count", 0);
-	int64_t stripes = dm_config_find_int64(seg->child, "stripe_count", 1);
-
-	if (!area)	/* the mirror of a pvmove lies directly on PVs */
-		area = mir_src_list(seg, "mirrors");
-	else if (stripes > 1)
-		len /= stripes;
-	for (; area && area->next; area = area->next->next) {
-		int64_t start = area->next->type == DM_CFG_INT ? area->next->v.i : -1;
-
-		if (area->type != DM_CFG_STRING || start < 0 || strcmp(area->v.str, pv_key) != 0)
-			continue;
-		if (used->at)
-			used->at[used->count] =
-				(struct extent_range){ start, start + MIN(len, INT64_MAX - start) };
-		used->count++;
-	}
-}
-
 static void areas_list(const struct mir_src *src, const char *pv_key, struct areas *used)
 {
 	used->count = 0;
-	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
-		for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib)
-			if (seg->child)
-				segment_add(seg, pv_key, used);
+	if (!src->lvs)
+		return;
+	for_each_section(lv, src->lvs) {
+		for_each_area(area, lv) {
+			int64_t end = area.start + MIN(area.count, INT64_MAX - area.start);
+
+			if (strcmp(area.below, pv_key) != 0)
+				continue;
+			if (used->at)
+				used->at[used->count] = (struct extent_range){ area.start, end };
+			used->count++;
+		}
+	}
 }
 
 static int last_first(const void *left, const void *right)

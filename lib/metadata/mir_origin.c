@@ -18,42 +18,40 @@ static const char *with_layer(struct mir_src *src, const char *base, const char 
 
 int mir_src_origin(struct mir_src *src, struct mir *mir)
 {
-	const struct dm_config_node *link = lv_index_find(src->index, LV_BY_STORE, mir->lv_name);
-	const struct dm_config_node *origin;
+	const struct lv_node *lv = vg_graph_find(src->graph, mir->lv_name);
+	const struct lv_node *origin = lv_origin(lv);
 	char uuid[MIR_UUID_BYTES];
 	const char *dm_name;
 
 	mir->top_name = mir->lv_name;
 	mir->top_dm_uuid = mir->dm_uuid;
-	if (!link)
+	if (lv->role != LV_ROLE_STORE)
 		return 0;
-	origin = mir_src_lv(src, lv_index_key(link, LV_BY_ORIGIN) ?: "");
 	if (!origin) {
 		cm_err_set(src->err, "the metadata lacks the origin of %s/%s", src->vg_name,
 			   mir->lv_name);
 		return -EBADMSG;
 	}
 	mir->is_store = mir->is_visible = true;
-	mir->is_merging = dm_config_find_node(link->child, "segment1/merging_store");
-	mir->chunk_sect = (uint32_t)dm_config_find_int(link->child, "segment1/chunk_size", 0);
+	mir->is_merging = lv_is_merging(lv);
+	mir->chunk_sect = (uint32_t)dm_config_find_int(lv->parent->segment->child, "chunk_size", 0);
 	/* These belong to the snapshot's device. */
 	mir->is_read_only = mir->has_minor = false;
 	mir->read_ahead_sect = -1;
-	mir->top_name = mir_src_join(src, origin->key, "");
+	mir->top_name = mir_src_join(src, origin->name, "");
 	if (!mir->top_name)
 		return -ENOMEM;
-	return mir_src_uuid(src, origin, uuid) ?:
-	       mir_src_dm_names(src, origin->key, uuid, &dm_name, &mir->top_dm_uuid);
+	return mir_src_uuid(src, origin->section, uuid) ?:
+	       mir_src_dm_names(src, origin->name, uuid, &dm_name, &mir->top_dm_uuid);
 }
 
 static int store_fill(struct mir_src *src, const char *name, struct mir_snapshot *snapshot)
 {
-	const struct dm_config_node *lv = mir_src_lv(src, name);
+	const struct lv_node *lv = vg_graph_find(src->graph, name);
 	struct mir *mirror;
 	int r;
 
-	if (!lv || !lv_index_find(src->index, LV_BY_STORE, name) ||
-	    strcmp(dm_config_find_str(lv->child, "segment1/type", ""), "mirror") != 0)
+	if (!lv || lv->role != LV_ROLE_STORE || lv->type != &lv_type_mirror)
 		return mir_src_sub(src, name, &snapshot->store);
 	mirror = snapshot->mirror = dm_pool_zalloc(src->mem, sizeof(*mirror));
 	r = mirror ? mir_src_fill(src, name, mirror) : -ENOMEM;
@@ -61,7 +59,7 @@ static int store_fill(struct mir_src *src, const char *name, struct mir_snapshot
 		return r;
 	snapshot->store = (struct mir_sub){
 		.lv_name = mirror->lv_name, .dm_name = mirror->dm_name, .dm_uuid = mirror->dm_uuid,
-		.len_sect = mirror->len_sect, .is_read_only = !mir_src_is_writable(lv),
+		.len_sect = mirror->len_sect, .is_read_only = !mir_src_is_writable(lv->section),
 	};
 	memcpy(snapshot->store.uuid, mirror->lv_uuid, MIR_UUID_BYTES);
 	return 0;
@@ -120,23 +118,26 @@ static int snapshot_add(struct mir_src *src, const struct dm_config_node *seg, s
 
 int mir_src_snapshots(struct mir_src *src, struct mir *mir)
 {
-	int r = 0;
+	const struct lv_node *lv = vg_graph_find(src->graph, mir->lv_name);
 
-	for (const struct lv_entry *at = lv_index_seek(src->index, LV_BY_ORIGIN, mir->lv_name);
-	     !r && at->lv && !strcmp(at->key, mir->lv_name); at++) {
-		const struct dm_config_node *lv = at->lv, *seg = mir_src_child(lv, "segment1");
-
-		r = -ENOTSUP;
-		if (strcmp(dm_config_find_str(seg->child, "type", ""), "snapshot"))
-			cm_err_set(src->err, "%s/%s is part of %s", src->vg_name, mir->lv_name,
-				   lv->key);
-		else if (mir->snapshot_count == MIR_SNAPSHOTS_MAX)
-			cm_err_set(src->err, "%s/%s can have at most %u snapshots",
-				   src->vg_name, mir->lv_name, MIR_SNAPSHOTS_MAX);
-		else
-			r = snapshot_add(src, seg, mir);
+	if (lv->role == LV_ROLE_LAYERED) {
+		cm_err_set(src->err, "%s/%s is part of %s", src->vg_name, lv->name,
+			   lv->parent->name);
+		return -ENOTSUP;
 	}
-	return r;
+	for_each_lv_child(tie, lv, LV_ROLE_SNAPSHOT) {
+		int r;
+
+		if (mir->snapshot_count == MIR_SNAPSHOTS_MAX) {
+			cm_err_set(src->err, "%s/%s can have at most %u snapshots",
+				   src->vg_name, lv->name, MIR_SNAPSHOTS_MAX);
+			return -ENOTSUP;
+		}
+		r = snapshot_add(src, tie->segment, mir);
+		if (r)
+			return r;
+	}
+	return 0;
 }
 
 void mir_set_read_only(struct mir *mir)

@@ -76,8 +76,12 @@ const struct dm_config_node *mir_src_child(const struct dm_config_node *node, co
 
 const struct dm_config_node *mir_src_lv(const struct mir_src *src, const char *lv_name)
 {
-	return src->index ? lv_index_find(src->index, LV_BY_NAME, lv_name) :
-			    mir_src_child(src->lvs, lv_name);
+	const struct lv_node *lv;
+
+	if (!src->graph)
+		return mir_src_child(src->lvs, lv_name);
+	lv = vg_graph_find(src->graph, lv_name);
+	return lv ? lv->section : NULL;
 }
 
 static const struct dm_config_value *value_of(const struct dm_config_node *node, const char *key)

@@ -15,38 +15,35 @@ static bool is_numbered(const char *suffix, const char *kind)
 }
 
 /* What stock lvm has taken out keeps its name, which it gives to no LV of a user's. */
-static bool has_stray_name(const struct dm_config_node *lv, const char *suffix)
+static bool has_stray_name(const struct lv_node *lv, const char *suffix)
 {
 	if (is_numbered(suffix, MIR_NEW_LEG) || is_numbered(suffix, MIR_NEW_LOG) ||
 	    is_numbered(suffix, MIR_NEW_COW))
-		return mir_src_has_word(lv, "tags", MIR_TAG_NEW);
+		return lv_has_tag(lv, MIR_TAG_NEW);
 	return is_numbered(suffix, "_mimage_") || !strcmp(suffix, "_mlog") ||
 	       is_numbered(suffix, "_mlog_mimage_");
 }
 
 /* "error": the last leg, when its extents have become the LV's own. */
-static bool has_stray_type(const struct dm_config_node *lv)
+static bool has_stray_type(const struct lv_node *lv)
 {
-	const struct dm_config_node *seg = mir_src_child(lv, "segment1");
-	const char *type = seg ? dm_config_find_str(seg->child, "type", "") : "";
-
-	return !strcmp(type, "striped") || !strcmp(type, "error") ||
-	       (!strcmp(type, "mirror") && strstr(lv->key, "_mlog"));
+	return lv->type == &lv_type_linear || lv->type == &lv_type_error ||
+	       (lv->type == &lv_type_mirror && strstr(lv->name, "_mlog"));
 }
 
 int mir_src_strays(struct mir_src *src, struct mir *mir)
 {
 	size_t len = strlen(mir->lv_name);
 
-	for (const struct lv_entry *at = lv_index_seek(src->index, LV_BY_NAME, mir->lv_name);
-	     at->lv && !strncmp(at->key, mir->lv_name, len); at++) {
-		const struct dm_config_node *lv = at->lv;
+	for (const struct lv_node *const *at = vg_graph_seek(src->graph, mir->lv_name);
+	     *at && !strncmp((*at)->name, mir->lv_name, len); at++) {
+		const struct lv_node *lv = *at;
 
-		if (mir->stray_count == MIR_STRAYS_MAX || !has_stray_name(lv, lv->key + len) ||
-		    !mir_src_has_word(lv, "status", "VISIBLE") || !has_stray_type(lv) ||
-		    mir_src_is_in_use(src, lv->key))
+		if (mir->stray_count == MIR_STRAYS_MAX || !has_stray_name(lv, lv->name + len) ||
+		    !lv->has_visible_flag || !has_stray_type(lv) ||
+		    mir_src_is_in_use(src, lv->name))
 			continue;
-		mir->stray[mir->stray_count] = dm_pool_strdup(src->mem, lv->key);
+		mir->stray[mir->stray_count] = dm_pool_strdup(src->mem, lv->name);
 		if (!mir->stray[mir->stray_count++])
 			return -ENOMEM;
 	}

@@ -9,15 +9,16 @@
 
 #include <libdevmapper.h>
 
-#include "lib/metadata/lv_index.h"
+#include "lib/metadata/lv_areas.h"
 #include "lib/metadata/mir.h"
+#include "lib/metadata/vg_graph.h"
 
 struct mir_src {
 	const char *vg_name;
 	struct cm_errmsg *err;
 	struct dm_pool *mem;
 	const struct dm_config_node *vg, *lvs, *pvs;
-	const struct lv_index *index;	/* of @lvs; NULL in an edit */
+	const struct vg_graph *graph;	/* NULL in an edit */
 	char vg_uuid[MIR_UUID_BYTES];
 	uint64_t extent_sect;		/* 1..2^40 */
 	bool may_be_plain;		/* an LV that is no mirror will do */

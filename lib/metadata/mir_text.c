@@ -62,8 +62,8 @@ static int from_tree(const struct dm_config_tree *tree, const char *vg_name, con
 	mir = dm_pool_zalloc(src.mem, sizeof(*mir));
 	r = mir ? mir_src_open(&src, tree) : -ENOMEM;
 	if (!r) {
-		src.index = lv_index_of(tree, src.lvs);
-		r = src.index ? mir_src_fill(&src, lv_name, mir) : -ENOMEM;
+		src.graph = vg_graph_of(tree, vg_name);
+		r = src.graph ? mir_src_fill(&src, lv_name, mir) : -ENOMEM;
 	}
 	if (r) {
 		dm_pool_destroy(src.mem);
@@ -112,12 +112,10 @@ int mir_any_from_text(const char *text, const char *vg_name, const char *lv_name
 const char *mir_name_in_tree(const struct dm_config_tree *tree, const char *vg_name,
 			     const char *lv_uuid)
 {
-	const struct dm_config_node *vg = mir_src_vg(tree, vg_name);
-	const struct dm_config_node *lvs = vg ? mir_src_child(vg, "logical_volumes") : NULL;
-	const struct lv_index *index = lvs ? lv_index_of(tree, lvs) : NULL;
-	const struct dm_config_node *lv = index ? lv_index_find(index, LV_BY_UUID, lv_uuid) : NULL;
+	const struct vg_graph *graph = vg_graph_of(tree, vg_name);
+	const struct lv_node *lv = graph ? vg_graph_find_uuid(graph, lv_uuid) : NULL;
 
-	return lv ? lv->key : NULL;
+	return lv ? lv->name : NULL;
 }
 
 int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uuid, char *lv_name,
@@ -261,16 +259,15 @@ static int fill_mirrored_log(struct mir_src *src, const struct dm_config_node *l
 
 static int fill_log(struct mir_src *src, const char *name, struct mir *mir)
 {
-	const struct dm_config_node *lv = mir_src_lv(src, name);
-	const struct dm_config_node *seg = lv ? mir_src_child(lv, "segment1") : NULL;
+	const struct lv_node *lv = vg_graph_find(src->graph, name);
 	int r;
 
 	mir->has_log = true;
 	mir->log_name = dm_pool_strdup(src->mem, name);
 	if (!mir->log_name)
 		return -ENOMEM;
-	if (seg && !strcmp(dm_config_find_str(seg->child, "type", ""), "mirror"))
-		return fill_mirrored_log(src, lv, mir);
+	if (lv && lv->type == &lv_type_mirror)
+		return fill_mirrored_log(src, lv->section, mir);
 	r = mir_src_sub(src, name, &mir->log);
 	mir->log_count = 1;
 	mir->log_uuid = mir->log.dm_uuid;

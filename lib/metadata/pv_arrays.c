@@ -10,7 +10,7 @@
 #include "lib/metadata/mir_sub.h"
 #include "lib/metadata/pv_place.h"
 
-#define for_each_area(at, sub) \
+#define for_each_sub_area(at, sub) \
 	for (const struct mir_seg *seg = (sub)->seg; seg < (sub)->seg + (sub)->seg_count; seg++) \
 		for (const struct mir_area *(at) = seg->area; (at) < seg->area + seg->area_count; \
 		     (at)++)
@@ -106,7 +106,7 @@ uint64_t sub_sect_on_array(const struct pv_arrays *arrays, const struct mir *mir
 {
 	uint64_t sect = 0;
 
-	for_each_area(area, sub)
+	for_each_sub_area(area, sub)
 		if (!strcmp(area_array(arrays, mir, area), array))
 			sect += seg->len_sect / seg->area_count;
 	return sect;
@@ -116,7 +116,7 @@ const char *subs_common_array(const struct pv_arrays *arrays, const struct mir *
 			      const struct mir_sub *sub, uint32_t count, uint32_t least)
 {
 	for (uint32_t first = 0; first + least <= count; first++) {
-		for_each_area(area, &sub[first]) {
+		for_each_sub_area(area, &sub[first]) {
 			const char *array = area_array(arrays, mir, area);
 			uint32_t found = 1;
 

@@ -110,7 +110,7 @@ static bool stores_each(struct dm_config_tree *tree, store_fn *fn)
 		struct dm_config_node *lvs = *link_to(vg, "logical_volumes");
 
 		for (struct dm_config_node *lv = lvs ? lvs->child : NULL; lv; lv = lv->sib) {
-			const char *name = lv_index_key(lv, LV_BY_STORE);
+			const char *name = lv_section_store(lv);
 			struct dm_config_node *store = name ? *link_to(lvs, name) : NULL;
 			char layer[NAME_BYTES];
 

@@ -31,9 +31,12 @@ struct vg_model *vg_model_parse(const char *text, const char *vg, struct cm_errm
 	const struct dm_config_node *node = model ? mir_src_vg(tree, vg) : NULL;
 
 	cm_err_set(err, "the metadata of volume group %s cannot be parsed", vg);
-	if (node)
+	if (node) {
 		model->text = dm_pool_strdup(tree->mem, text);
-	if (!node || !model->text || vgtext_pvs_from_text(text, vg, &model->pvs, err)) {
+		model->graph = vg_graph_of(tree, vg);
+	}
+	if (!node || !model->text || !model->graph ||
+	    vgtext_pvs_from_text(text, vg, &model->pvs, err)) {
 		if (tree)
 			dm_config_destroy(tree);
 		return NULL;
@@ -42,7 +45,7 @@ struct vg_model *vg_model_parse(const char *text, const char *vg, struct cm_errm
 	model->src = (struct mir_src){
 		.vg_name = node->key, .mem = tree->mem, .extent_sect = model->pvs->extent_sect,
 		.vg = node, .lvs = mir_src_child(node, "logical_volumes"),
-		.pvs = mir_src_child(node, "physical_volumes"),
+		.pvs = model->graph->pvs, .graph = model->graph,
 	};
 	model->lock_type = string_of(node, "lock_type", "");
 	model->lock_args = string_of(node, "lock_args", "");
@@ -63,21 +66,29 @@ void vg_model_free(struct vg_model *model)
 	dm_config_destroy(model->tree);
 }
 
-struct lv_model vg_model_lv(const struct vg_model *model, const char *name)
+const struct lv_node *vg_model_lv(const struct vg_model *model, const char *name)
 {
-	const struct dm_config_node *node = model->src.lvs ? mir_src_lv(&model->src, name) : NULL;
-	struct lv_model lv = {
-		.node = node, .uuid = string_of(node, "id", ""), .tags = tags_join(model, node),
-		.alloc = string_of(node, "allocation_policy", "inherit"),
-	};
+	return model ? vg_graph_find(model->graph, name) : NULL;
+}
 
-	for (const struct dm_config_node *seg = node ? node->child : NULL; seg; seg = seg->sib) {
-		lv.extent_count += (uint64_t)dm_config_find_int64(seg->child, "extent_count", 0);
-		lv.region_bytes = lv.region_bytes ?:
-			(uint64_t)dm_config_find_int64(seg->child, "region_size", 0) * 512;
-	}
-	lv.bytes = lv.extent_count * model->src.extent_sect * 512;
-	return lv;
+struct mir *vg_model_mir(const struct vg_model *model, const char *name)
+{
+	struct cm_errmsg ignored;
+	struct mir *mir;
+
+	if (!model || mir_any_from_tree(model->tree, model->src.vg_name, name, &mir, &ignored))
+		return NULL;
+	return mir;
+}
+
+const char *vg_model_lv_tags(const struct vg_model *model, const struct lv_node *lv)
+{
+	return tags_join(model, lv ? lv->section : NULL);
+}
+
+uint64_t vg_model_lv_bytes(const struct vg_model *model, const struct lv_node *lv)
+{
+	return lv_extent_count(lv) * model->src.extent_sect * 512;
 }
 
 const char *vg_model_pv_tags(const struct vg_model *model, const struct vgtext_pv *pv)
@@ -99,62 +110,21 @@ uint64_t vg_model_pv_free(const struct vg_model *model, const struct vgtext_pv *
 	return count;
 }
 
-const char *vg_model_origin(const struct vg_model *model, const char *name)
-{
-	for_each_lv(lv, model)
-		if (!strcmp(lv_index_key(lv, LV_BY_STORE) ?: "/", name))
-			return string_of(lv, "segment1/origin", NULL);
-	return NULL;
-}
-
 void vg_model_areas(const struct vg_model *model, const char *name,
 		    void (*fn)(void *ctx, const char *below), void *ctx)
 {
-	const struct dm_config_node *lv = vg_model_lv(model, name).node;
+	const struct lv_node *lv = vg_model_lv(model, name);
 
-	for (const struct dm_config_node *seg = lv ? lv->child : NULL; seg; seg = seg->sib)
-		for (const struct dm_config_value *area = mir_src_list(seg, "stripes") ?:
-		     mir_src_list(seg, "mirrors"); area; area = area->next)
-			if (area->type == DM_CFG_STRING)
-				fn(ctx, string_of(mir_src_child(model->src.pvs, area->v.str),
-						  "device", area->v.str));
+	if (!lv)
+		return;
+	for_each_area(area, lv->section)
+		fn(ctx, string_of(mir_src_child(model->src.pvs, area.below), "device", area.below));
 }
 
 bool vg_model_has_stale_leg(const struct vg_model *model)
 {
-	for_each_lv(lv, model)
-		if (strstr(tags_join(model, lv), STALE_TAG_LEG))
+	for_each_lv(lv, model->graph)
+		if (lv_tag_suffix(lv, STALE_TAG_LEG))
 			return true;
 	return false;
-}
-
-static bool lv_refers_to(const struct dm_config_node *lv, const char *name)
-{
-	for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib)
-		for (const struct dm_config_node *at = seg->child; at; at = at->sib)
-			if (mir_src_has_word(seg, at->key, name))
-				return true;
-	return false;
-}
-
-static const char *parent_of(const struct vg_model *model, const char *name)
-{
-	const struct dm_config_node *part = vg_model_lv(model, name).node;
-
-	if (!part || mir_src_has_word(part, "status", "VISIBLE"))
-		return NULL;
-	for_each_lv(lv, model)
-		if (lv_refers_to(lv, name))
-			return lv->key;
-	return NULL;
-}
-
-const char *vg_model_owner(const struct vg_model *model, const char *name)
-{
-	const int depth_max = 8;	/* damaged metadata may have a cycle */
-	const char *parent;
-
-	for (int depth = 0; depth < depth_max && (parent = parent_of(model, name)); depth++)
-		name = parent;
-	return name;
 }

@@ -23,6 +23,5 @@ bool merge_may_be_half_done(const struct vg_model *model, const struct mir *mir)
 		return false;
 	return !merge_tag_make(mir->merging, tag) ||
 	       (strcmp(tag, MERGE_TAG "0") != 0 &&
-		!mir_src_has_word(vg_model_lv(model, mir->merging->store.lv_name).node, "tags",
-				  tag));
+		!lv_has_tag(vg_model_lv(model, mir->merging->store.lv_name), tag));
 }

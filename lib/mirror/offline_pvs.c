@@ -5,29 +5,22 @@
 
 #include "lib/mirror/leg_view.h"
 
-static bool is_marked(const struct dm_config_node *lv)
-{
-	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
-		if (tag->type == DM_CFG_STRING && strstr(tag->v.str, STALE_TAG_LEG))
-			return true;
-	return false;
-}
-
 const char *offline_pvs_read(const struct vg_model *model, const char *lv)
 {
 	struct mir_src src = model->src;
 	const char *offline = "";
-	struct cm_errmsg ignored;
 	struct leg_view view;
 	struct mir *mir;
 
 	for_each_pv(pv, model)
 		if (pv->is_offline)
 			offline = mir_src_join(&src, offline, pv->uuid) ?: offline;
-	for_each_lv(node, model) {
-		if (!mir_src_has_word(node, "status", "VISIBLE") ||
-		    (lv && strcmp(lv, node->key) != 0 && !is_marked(node)) ||
-		    mir_any_from_tree(model->tree, src.vg_name, node->key, &mir, &ignored))
+	for_each_lv(node, model->graph) {
+		if (!node->has_visible_flag ||
+		    (lv && strcmp(lv, node->name) != 0 && !lv_tag_suffix(node, STALE_TAG_LEG)))
+			continue;
+		mir = vg_model_mir(model, node->name);
+		if (!mir)
 			continue;
 		leg_view_read(mir, &view);
 		for_each_leg(nr, view.states.offline & ~view.states.diverged)

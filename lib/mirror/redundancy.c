@@ -62,27 +62,26 @@ static uint32_t wanted_after(const struct redundancy *lv, uint32_t had, bool has
 	return lv->legs_wanted;
 }
 
-/* Reading one LV visits all others, and a VG may have thousands of plain ones. */
-static bool may_lose_or_regain(const struct dm_config_node *lv)
+static bool may_lose_or_regain(const struct lv_node *lv)
 {
-	return mir_src_has_word(lv, "status", "VISIBLE") &&
-	       (mir_src_tag_suffix(lv, REDUNDANCY_TAG) ||
-		!strcmp(dm_config_find_str(lv->child, "segment1/type", ""), "mirror"));
+	return lv->has_visible_flag &&
+	       (lv_tag_suffix(lv, REDUNDANCY_TAG) || lv->type == &lv_type_mirror);
 }
 
 static void trees_compare(const char *vg, const struct dm_config_tree *before,
 			  const struct dm_config_tree *after, redundancy_retag_fn *fn, void *ctx)
 {
-	const struct dm_config_node *old_vg = mir_src_vg(before, vg);
-	const struct dm_config_node *lvs = old_vg ? mir_src_child(old_vg, "logical_volumes") : NULL;
+	const struct vg_graph *graph = vg_graph_of(before, vg);
 	struct cm_errmsg ignored;
 
-	for (const struct dm_config_node *node = lvs ? lvs->child : NULL; node; node = node->sib) {
+	if (!graph)
+		return;
+	for_each_lv(node, graph) {
 		struct mir *old = NULL, *new = NULL;
 
 		if (may_lose_or_regain(node) &&
-		    !mir_any_from_tree(before, vg, node->key, &old, &ignored) &&
-		    !mir_any_from_tree(after, vg, node->key, &new, &ignored)) {
+		    !mir_any_from_tree(before, vg, node->name, &old, &ignored) &&
+		    !mir_any_from_tree(after, vg, node->name, &new, &ignored)) {
 			struct redundancy lv = redundancy_of(new);
 			uint32_t wanted = wanted_after(&lv, redundancy_of(old).legs,
 						       has_lost_leg(old, mir_src_vg(after, vg)));

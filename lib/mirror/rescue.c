@@ -274,10 +274,9 @@ struct rescue_lv *rescue_survey(const struct vg_model *model, const struct metad
 	if (s.newest)
 		s.checkpoint = checkpoint_learn(s.checkpoint, s.newest, false);
 	*result = 0;
-	for_each_lv(lv, model)
-		if (!*result && mir_src_has_word(lv, "status", "VISIBLE") &&
-		    !lv_index_key(lv, LV_BY_STORE) && !vg_model_origin(model, lv->key))
-			*result = family_add(&s, lv->key);
+	for_each_lv(lv, model->graph)
+		if (!*result && lv_is_named(lv) && !lv_origin(lv))
+			*result = family_add(&s, lv->name);
 	return first;
 }
 

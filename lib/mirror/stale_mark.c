@@ -377,22 +377,22 @@ static void snapshots_invalidate(struct planner *p, const struct mir *mir,
 	}
 }
 
-static bool may_have_mirrored_store(const struct planner *p, const struct dm_config_node *lv)
+static bool has_mirrored_store(const struct lv_node *lv)
 {
-	const struct lv_index *index = strlen(p->in->pvs->layered ?: "") > 1 ?
-				       lv_index_of(p->tree, p->src.lvs) : NULL;
-
-	return index && lv_index_find(index, LV_BY_ORIGIN, lv->key);
+	for_each_lv_store(store, lv)
+		if (store->type == &lv_type_mirror)
+			return true;
+	return false;
 }
 
-static void lv_plan(struct planner *p, const struct dm_config_node *lv)
+static void lv_plan(struct planner *p, const struct lv_node *node)
 {
+	const struct dm_config_node *lv = node->section;
 	const struct stale_mirror *running = running_find(p, lv);
 	bool is_marked = has_tag(p, lv, STALE_TAG_SKIP, "");
-	bool is_top = mir_src_has_word(lv, "status", "VISIBLE");
-	bool may_add = !running && p->in->unvouched && is_top &&
-		       dm_config_find_node(lv->child, "segment1/mirror_log");
-	bool may_be_old = p->in->rollback && is_top;
+	bool may_add = !running && p->in->unvouched && node->has_visible_flag &&
+		       lv_child(node, LV_ROLE_LOG);
+	bool may_be_old = p->in->rollback && node->has_visible_flag;
 	struct rollback rollback = { .legs = 0 };
 	struct mir_legs legs;
 	struct mir *mir;
@@ -400,7 +400,7 @@ static void lv_plan(struct planner *p, const struct dm_config_node *lv)
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
 		is_marked |= tagged_leg(tag) != NULL;
-	if (!is_marked && !may_add && !may_be_old && !may_have_mirrored_store(p, lv) &&
+	if (!is_marked && !may_add && !may_be_old && !has_mirrored_store(node) &&
 	    !(running && (running->stale || running->added || running->has_failed_move)))
 		return;
 	r = mir_any_from_tree(p->tree, p->in->vg_name, lv->key, &mir, p->src.err);
@@ -529,14 +529,14 @@ static void pvs_claim(struct planner *p)
 
 static void vg_plan(struct planner *p)
 {
-	const struct dm_config_node *lvs = mir_src_child(p->src.vg, "logical_volumes");
 	const char *lock_args = dm_config_find_str(p->src.vg->child, "lock_args", NULL);
 
-	p->src.lvs = lvs;
+	p->src.lvs = mir_src_child(p->src.vg, "logical_volumes");
 	p->plan->lock_args = lock_args ? format(p, "%s", lock_args) : NULL;
-	for (const struct dm_config_node *lv = lvs ? lvs->child : NULL; lv && !p->error;
-	     lv = lv->sib) {
-		areas_count(p, lv);
+	for_each_lv(lv, p->src.graph) {
+		if (p->error)
+			break;
+		areas_count(p, lv->section);
 		lv_plan(p, lv);
 	}
 	rollbacks_end(p);
@@ -560,11 +560,12 @@ int stale_plan_make(const struct stale_input *input, struct stale_plan *plan,
 	p.src = (struct mir_src){ .vg_name = input->vg_name, .err = err, .mem = plan->mem };
 	p.src.vg = tree ? mir_src_vg(tree, input->vg_name) : NULL;
 	p.src.pvs = p.src.vg ? mir_src_child(p.src.vg, "physical_volumes") : NULL;
+	p.src.graph = p.src.pvs ? vg_graph_of(tree, input->vg_name) : NULL;
 	if (plan->mem)	/* the extra entry is for pv_index() of an unknown PV */
 		p.use = dm_pool_zalloc(plan->mem, (input->pvs->count + 1) * sizeof(*p.use));
 	if (!p.use) {
 		out_of_memory(&p);
-	} else if (!p.src.pvs) {
+	} else if (!p.src.graph) {
 		cm_err_set(err, "cannot parse the metadata of volume group %s", input->vg_name);
 		p.error = -EBADMSG;
 	} else {

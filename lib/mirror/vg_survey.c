@@ -16,10 +16,6 @@
 #define REGION_SECT	4096U
 #define REGIONS_MAX	(1U << 22)
 
-#define for_each_section(node, parent) \
-	for (const struct dm_config_node *(node) = section_from((parent)->child); (node); \
-	     (node) = section_from((node)->sib))
-
 struct scan_pv {
 	uint32_t domain;
 	bool is_allocatable;
@@ -29,16 +25,9 @@ struct scan {
 	struct mir_src src;
 	struct vg_survey survey;
 	uint32_t legs;
-	struct dm_hash_table *pvs, *lvs, *stores;	/* by their keys in the text */
-	const struct dm_config_node **leg_in;		/* for each domain */
+	struct dm_hash_table *pvs;	/* by their keys in the text */
+	const struct lv_node **leg_in;	/* for each domain */
 };
-
-static const struct dm_config_node *section_from(const struct dm_config_node *node)
-{
-	while (node && !node->child)
-		node = node->sib;
-	return node;
-}
 
 static void *array_for(struct scan *s, const struct dm_config_node *parent, size_t item_bytes)
 {
@@ -53,16 +42,6 @@ static void *array_for(struct scan *s, const struct dm_config_node *parent, size
 static uint32_t count_of(const struct dm_config_node *node, const char *path)
 {
 	return (uint32_t)dm_config_find_int64(node->child, path, 0);
-}
-
-static const char *type_of(const struct dm_config_node *lv)
-{
-	return lv ? dm_config_find_str(lv->child, "segment1/type", "") : "";
-}
-
-static void *named_by(struct dm_hash_table *table, const struct dm_config_value *value)
-{
-	return value && value->type == DM_CFG_STRING ? dm_hash_lookup(table, value->v.str) : NULL;
 }
 
 /* ---- space ---- */
@@ -87,18 +66,14 @@ static bool pv_add(struct scan *s, const struct dm_config_node *node)
 	return dm_hash_insert(s->pvs, node->key, pv);
 }
 
-static void segment_subtract(struct scan *s, const struct dm_config_node *seg)
+static void lv_subtract(struct scan *s, const struct lv_node *lv)
 {
-	const struct dm_config_value *area = mir_src_list(seg, "stripes");
-	uint64_t len = count_of(seg, "extent_count") / MAX(count_of(seg, "stripe_count"), 1);
-
-	/* The mirror of a plain pvmove lies directly on PVs. */
-	for (area = area ? area : mir_src_list(seg, "mirrors"); area; area = area->next) {
-		const struct scan_pv *pv = named_by(s->pvs, area);
+	for_each_area(area, lv->section) {
+		const struct scan_pv *pv = dm_hash_lookup(s->pvs, area.below);
 		struct survey_domain *domain = pv ? &s->survey.domain[pv->domain] : NULL;
 
 		if (pv && pv->is_allocatable)
-			domain->free_extents -= MIN(len, domain->free_extents);
+			domain->free_extents -= MIN((uint64_t)area.count, domain->free_extents);
 	}
 }
 
@@ -150,92 +125,67 @@ uint64_t vg_survey_largest(const struct vg_survey *survey, uint32_t legs)
 
 /* ---- LVs ---- */
 
-static bool lv_index(struct scan *s, const struct dm_config_node *lv)
-{
-	const char *store = lv_index_key(lv, LV_BY_STORE);
-	void *node = (void *)(uintptr_t)lv; /* NOLINT(performance-no-int-to-ptr): drops const */
-
-	for_each_section(seg, lv)
-		segment_subtract(s, seg);
-	return dm_hash_insert(s->lvs, lv->key, node) &&
-	       (!store || dm_hash_insert(s->stores, store, node));
-}
-
 /* Returns false if another leg has entered one of its domains. */
-static bool leg_enter(struct scan *s, const struct dm_config_node *leg)
+static bool leg_enter(struct scan *s, const struct lv_node *leg)
 {
-	for_each_section(seg, leg) {
-		const struct dm_config_value *area = mir_src_list(seg, "stripes");
+	for_each_area(area, leg->section) {
+		const struct scan_pv *pv = dm_hash_lookup(s->pvs, area.below);
 
-		for (; area; area = area->next) {
-			const struct scan_pv *pv = named_by(s->pvs, area);
-
-			if (pv && s->leg_in[pv->domain] && s->leg_in[pv->domain] != leg)
-				return false;
-			if (pv)
-				s->leg_in[pv->domain] = leg;
-		}
+		if (pv && s->leg_in[pv->domain] && s->leg_in[pv->domain] != leg)
+			return false;
+		if (pv)
+			s->leg_in[pv->domain] = leg;
 	}
 	return true;
 }
 
-static enum policy_state mirror_judge(struct scan *s, const struct dm_config_node *lv,
-				      const struct dm_config_node *seg)
+static enum policy_state mirror_judge(struct scan *s, const struct lv_node *lv, uint32_t legs)
 {
-	if (count_of(seg, "mirror_count") < s->legs)
+	const struct lv_node *log = lv_child(lv, LV_ROLE_LOG);
+
+	if (legs < s->legs)
 		return POLICY_FEW_LEGS;
-	if (strcmp(type_of(named_by(s->lvs, mir_src_list(seg, "mirror_log"))), "mirror") != 0 &&
-	    !mir_src_has_word(lv, "tags", POLICY_ACCEPTS_LOG))
+	if ((!log || log->type != &lv_type_mirror) && !lv_has_tag(lv, POLICY_ACCEPTS_LOG))
 		return POLICY_SINGLE_LOG;
-	if (mir_src_has_word(lv, "tags", POLICY_ACCEPTS_ARRAY) ||
-	    mir_src_has_word(lv, "tags", POLICY_ACCEPTS_PV))
+	if (lv_has_tag(lv, POLICY_ACCEPTS_ARRAY) || lv_has_tag(lv, POLICY_ACCEPTS_PV))
 		return POLICY_MET;
 	for (uint32_t i = 0; i < s->survey.domain_count; i++)
 		s->leg_in[i] = NULL;
-	for (const struct dm_config_value *v = mir_src_list(seg, "mirrors"); v; v = v->next) {
-		const struct dm_config_node *leg = named_by(s->lvs, v);
-
-		if (leg && !leg_enter(s, leg))
+	for_each_lv_child(leg, lv, LV_ROLE_LEG)
+		if (!leg_enter(s, leg))
 			return POLICY_SHARED_DOMAIN;
-	}
 	return POLICY_MET;
 }
 
-static bool has_mirrored_origin(const struct scan *s, const struct dm_config_node *snapshot)
+static bool store_needs_mirror(const struct scan *s, const struct lv_node *store)
 {
-	const struct dm_config_node *origin =
-		dm_hash_lookup(s->lvs, dm_config_find_str(snapshot->child, "segment1/origin", ""));
+	const struct lv_node *origin = lv_origin(store);
+	bool has_mirrored_origin = origin && origin->type == &lv_type_mirror &&
+				   !lv_has_tag(origin, MOVE_TAG_PLAIN);
 
-	return !strcmp(type_of(origin), "mirror") &&
-	       !mir_src_has_word(origin, "tags", MOVE_TAG_PLAIN);
+	return vg_policy_store_mirrors(s->survey.policy, has_mirrored_origin) &&
+	       !lv_has_tag(store, POLICY_TAG_EXEMPT) && !lv_has_tag(store, MIR_TAG_INVALID);
 }
 
-static bool lv_add(struct scan *s, const struct dm_config_node *node)
+static bool lv_add(struct scan *s, const struct lv_node *node)
 {
-	const struct dm_config_node *seg = mir_src_child(node, "segment1");
-	const struct dm_config_node *snapshot = dm_hash_lookup(s->stores, node->key);
 	struct survey_lv lv = { .legs = 1, .state = POLICY_OTHER_TYPE };
-	const char *type = type_of(node);
 
-	if (snapshot && !strcmp(type, "striped")) {
+	if (node->role == LV_ROLE_STORE && node->type == &lv_type_linear) {
 		lv.state = POLICY_SNAPSHOT;
-		lv.needs_mirror = vg_policy_store_mirrors(s->survey.policy,
-							  has_mirrored_origin(s, snapshot)) &&
-				  !mir_src_has_word(node, "tags", POLICY_TAG_EXEMPT) &&
-				  !mir_src_has_word(node, "tags", MIR_TAG_INVALID);
-	} else if (!seg || !mir_src_has_word(node, "status", "VISIBLE") ||
-		   mir_src_has_word(node, "tags", MIR_TAG_NEW) || !strcmp(type, "snapshot") ||
-		   strstr(node->key, MOVE_SUFFIX)) {
+		lv.needs_mirror = store_needs_mirror(s, node);
+	} else if (!node->segment || !lv_is_named(node) || lv_has_tag(node, MIR_TAG_NEW) ||
+		   strstr(node->name, MOVE_SUFFIX)) {
 		return true;
-	} else if (!strcmp(type, "striped") || mir_src_has_word(node, "tags", MOVE_TAG_PLAIN)) {
+	} else if (node->type == &lv_type_linear || lv_has_tag(node, MOVE_TAG_PLAIN)) {
 		lv.state = POLICY_UNMIRRORED;
-	} else if (!strcmp(type, "mirror")) {
-		lv.legs = count_of(seg, "mirror_count");
-		lv.state = mirror_judge(s, node, seg);
+	} else if (node->type == &lv_type_mirror) {
+		lv.legs = count_of(node->segment, "mirror_count");
+		lv.state = mirror_judge(s, node, lv.legs);
 	}
-	if (policy_state_violates(lv.state) && mir_src_has_word(node, "tags", POLICY_TAG_EXEMPT))
+	if (policy_state_violates(lv.state) && lv_has_tag(node, POLICY_TAG_EXEMPT))
 		lv.state = POLICY_EXEMPT;
-	lv.name = mir_src_join(&s->src, node->key, "");
+	lv.name = mir_src_join(&s->src, node->name, "");
 	s->survey.violation_count += s->survey.policy.mirrors && policy_state_violates(lv.state);
 	s->survey.lv[s->survey.lv_count++] = lv;
 	return lv.name;
@@ -263,7 +213,7 @@ static bool vg_scan(struct scan *s)
 
 	survey->tag = mir_src_tags(&s->src, &s->src.vg, 1);
 	survey->domain = array_for(s, s->src.pvs, sizeof(*survey->domain));
-	survey->lv = array_for(s, s->src.lvs, sizeof(*survey->lv));
+	survey->lv = dm_pool_zalloc(s->src.mem, (s->src.graph->count + 1) * sizeof(*survey->lv));
 	s->leg_in = array_for(s, s->src.pvs, sizeof(void *));
 	if (!survey->tag || !survey->domain || !survey->lv || !s->leg_in)
 		return false;
@@ -273,10 +223,10 @@ static bool vg_scan(struct scan *s)
 	s->legs = MAX(survey->policy.mirrors, 1) + 1;
 	for_each_section(pv, s->src.pvs)
 		is_ok = is_ok && pv_add(s, pv);
-	for_each_section(lv, s->src.lvs)
-		is_ok = is_ok && lv_index(s, lv);
-	for_each_section(lv, s->src.lvs)
+	for_each_lv(lv, s->src.graph) {
+		lv_subtract(s, lv);
 		is_ok = is_ok && lv_add(s, lv);
+	}
 	space_sum(survey, s->legs);
 	return is_ok;
 }
@@ -284,9 +234,7 @@ static bool vg_scan(struct scan *s)
 int vg_survey_from_tree(const struct dm_config_tree *tree, const char *vg_name,
 			struct vg_survey *survey, struct cm_errmsg *err)
 {
-	static const struct dm_config_node no_lvs;
 	struct scan s = { .src.vg = mir_src_vg(tree, vg_name) };
-	struct dm_hash_table **table[] = { &s.pvs, &s.lvs, &s.stores };
 	bool is_ok;
 
 	s.src.pvs = s.src.vg ? mir_src_child(s.src.vg, "physical_volumes") : NULL;
@@ -294,17 +242,13 @@ int vg_survey_from_tree(const struct dm_config_tree *tree, const char *vg_name,
 		cm_err_set(err, "no valid metadata of volume group %s", vg_name);
 		return s.src.vg ? -EBADMSG : -ENOENT;
 	}
-	s.src.lvs = mir_src_child(s.src.vg, "logical_volumes");
-	if (!s.src.lvs)
-		s.src.lvs = &no_lvs;
+	s.src.graph = vg_graph_of(tree, vg_name);
 	s.survey.extent_bytes = count_of(s.src.vg, "extent_size") * 512ULL;
 	s.survey.mem = s.src.mem = dm_pool_create("survey", 4096);
-	for (size_t i = 0; i < CM_ARRAY_COUNT(table); i++)
-		*table[i] = dm_hash_create(4096);
-	is_ok = s.src.mem && s.pvs && s.lvs && s.stores && vg_scan(&s);
-	for (size_t i = 0; i < CM_ARRAY_COUNT(table); i++)
-		if (*table[i])
-			dm_hash_destroy(*table[i]);
+	s.pvs = dm_hash_create(256);
+	is_ok = s.src.mem && s.src.graph && s.pvs && vg_scan(&s);
+	if (s.pvs)
+		dm_hash_destroy(s.pvs);
 	if (!is_ok) {
 		vg_survey_free(&s.survey);
 		cm_err_set(err, "out of memory");

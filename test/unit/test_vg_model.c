@@ -19,10 +19,10 @@ static void test_model(void)
 	struct vg_model *model = vg_model_parse(VG_TEXT(QUOTED("MISSING"), ""), "v", &err);
 
 	OK(!model->is_partial, "a tag named MISSING is no missing PV");
-	IS_STR(vg_model_lv(model, "a").tags, "x,y", "tags");
-	IS_INT(vg_model_lv(model, "a").bytes, 8 << 20, "size");
+	IS_STR(vg_model_lv_tags(model, vg_model_lv(model, "a")), "x,y", "tags");
+	IS_INT(vg_model_lv_bytes(model, vg_model_lv(model, "a")), 8 << 20, "size");
 	IS_INT(vg_model_pv_free(model, &model->pvs->pv[3]), 8, "free extents");
-	OK(!vg_model_lv(model, "b").node, "an unknown LV");
+	OK(!vg_model_lv(model, "b"), "an unknown LV");
 	vg_model_free(model);
 	model = vg_model_parse(VG_TEXT("", QUOTED("MISSING")), "v", &err);
 	OK(model->is_partial && !vg_model_pv_free(model, &model->pvs->pv[3]), "a missing PV");

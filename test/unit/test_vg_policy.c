@@ -14,8 +14,10 @@
 #define LV(name, more, segment) #name " { " more " segment1 { extent_count=2 " segment " } } "
 #define SHOWN "status=['VISIBLE'] "
 #define ON(pv) "type='striped' stripe_count=1 stripes=['" #pv "', 0]"
-#define MIRROR(second, log) \
-	"type='mirror' mirror_count=2 mirror_log='" #log "' mirrors=['on_a', 0, '" #second "', 0]"
+#define MIRROR(name, second_pv, log_segment) \
+	LV(name, SHOWN, "type='mirror' mirror_count=2 mirror_log='" #name "_log' " \
+	   "mirrors=['" #name "_0', 0, '" #name "_1', 0]") \
+	LV(name##_0, "", ON(a)) LV(name##_1, "", ON(second_pv)) LV(name##_log, "", log_segment)
 #define FOUR_PVS PV(a, 10, IN(east)) PV(b, 10, IN(east)) PV(c, 6, IN(west)) PV(d, 7, IN(west))
 
 static struct vg_survey survey;
@@ -69,9 +71,8 @@ static void test_space(void)
 static void test_states(void)
 {
 	static const char lvs[] =
-		LV(good, SHOWN, MIRROR(on_c, log)) LV(log, "", "type='mirror'")
-		LV(on_a, "", ON(a)) LV(on_b, "", ON(b)) LV(on_c, "", ON(c))
-		LV(near, SHOWN, MIRROR(on_b, log)) LV(disk, SHOWN, MIRROR(on_c, on_b))
+		MIRROR(good, c, "type='mirror'") MIRROR(near, b, "type='mirror'")
+		MIRROR(disk, c, ON(b))
 		LV(linear, SHOWN, ON(a)) LV(scratch, SHOWN "tags=['cmirror_exempt']", ON(a))
 		LV(half, SHOWN "tags=['cmirror_new']", ON(a)) LV(pool, SHOWN, "type='thin-pool'")
 		LV(store, "", ON(b)) LV(snapshot0, SHOWN, "type='snapshot' cow_store='store'");
@@ -102,7 +103,7 @@ static bool needs_mirror(uint32_t mirrors, const char *origin, const char *store
 
 static void test_snapshots(void)
 {
-	static const char mirror[] = LV(data, SHOWN, MIRROR(on_c, log));
+	static const char mirror[] = MIRROR(data, c, ON(b));
 	static const char linear[] = LV(data, SHOWN, ON(a));
 	const struct vg_policy skips = vg_policy_of(TAGS("cmirror_snapshot_mirrors=no"));
 

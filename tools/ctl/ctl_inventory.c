@@ -14,25 +14,16 @@
 #include "lib/mirror/leg_view.h"
 #include "lib/mirror/redundancy.h"
 
-static bool lv_uses(const struct dm_config_node *lv, const char *pv_key)
-{
-	for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib)
-		if (mir_src_has_word(seg, "stripes", pv_key) ||
-		    mir_src_has_word(seg, "mirrors", pv_key))
-			return true;
-	return false;
-}
-
 static void users_find(struct inventory_pv *pv, struct mir_src *src, const char *pv_key)
 {
-	const struct dm_config_node *lv;
-
-	for (lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib) {
-		if (!lv_uses(lv, pv_key))
-			continue;
-		pv->is_used = true;
-		if (!strstr(lv->key, "_mimage_") && !strstr(lv->key, "_mlog"))
-			pv->plain_lv = mir_src_join(src, lv->key, "") ?: "";
+	for_each_lv(lv, src->graph) {
+		for_each_area(area, lv->section) {
+			if (strcmp(area.below, pv_key) != 0)
+				continue;
+			pv->is_used = true;
+			if (!strstr(lv->name, "_mimage_") && !strstr(lv->name, "_mlog"))
+				pv->plain_lv = mir_src_join(src, lv->name, "") ?: "";
+		}
 	}
 }
 
@@ -131,14 +122,6 @@ static int mirror_add(struct inventory_mirror **end, struct mir_src *src,
 	return 0;
 }
 
-static bool was_repaired(const struct dm_config_node *lv)
-{
-	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
-		if (tag->type == DM_CFG_STRING && strstr(tag->v.str, REDUNDANCY_TAG))
-			return true;
-	return false;
-}
-
 static int tree_add(struct inventory *inventory, const struct dm_config_tree *tree, const char *vg,
 		    struct cm_errmsg *err)
 {
@@ -153,6 +136,9 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 		return -EINVAL;
 	}
 	src.lvs = mir_src_child(src.vg, "logical_volumes");
+	src.graph = vg_graph_of(tree, vg);
+	if (!src.graph)
+		return -ENOMEM;
 	inventory->vg_tag = mir_src_tags(&src, &src.vg, 1);
 	vg_survey_free(&inventory->survey);
 	src.vg_name = mir_src_join(&src, vg, "");
@@ -160,13 +146,12 @@ static int tree_add(struct inventory *inventory, const struct dm_config_tree *tr
 	    vg_survey_from_tree(tree, vg, &inventory->survey, err) : -ENOMEM;
 	for (node = src.pvs->child; node && !r; node = node->sib)
 		r = pv_add(inventory, &src, node);
-	for (node = src.lvs ? src.lvs->child : NULL; node && !r; node = node->sib)
-		if (mir_src_has_word(node, "status", "VISIBLE") &&
-		    !strcmp(dm_config_find_str(node->child, "segment1/type", ""), "mirror"))
-			r = mirror_add(&inventory->mirrors, &src, tree, node->key);
-	for (node = src.lvs ? src.lvs->child : NULL; node && !r; node = node->sib)
-		if (was_repaired(node))
-			r = mirror_add(&inventory->repaired, &src, tree, node->key);
+	for_each_lv(lv, src.graph) {
+		if (!r && lv->has_visible_flag && lv->type == &lv_type_mirror)
+			r = mirror_add(&inventory->mirrors, &src, tree, lv->name);
+		if (!r && lv_tag_suffix(lv, REDUNDANCY_TAG))
+			r = mirror_add(&inventory->repaired, &src, tree, lv->name);
+	}
 	for (uint32_t i = 0; !r && i < inventory->survey.lv_count; i++)
 		if (inventory->survey.lv[i].state == POLICY_SNAPSHOT)
 			r = mirror_add(&inventory->stores, &src, tree,

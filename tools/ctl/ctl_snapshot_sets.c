@@ -15,14 +15,6 @@
 enum set_state { SET_COMPLETE, SET_INVALID, SET_INCOMPLETE, SET_MERGING };
 static const char *const state_word[] = { "complete", "invalid", "incomplete", "merging" };
 
-static bool is_merging(const struct vg_model *model, const char *name)
-{
-	for_each_lv(lv, model)
-		if (!strcmp(dm_config_find_str(lv->child, "segment1/merging_store", ""), name))
-			return true;
-	return false;
-}
-
 static void set_fill(const struct vg_model *model, const struct snapshot_set *set, json_t *entry)
 {
 	enum set_state state = set->count == set->size ? SET_COMPLETE : SET_INCOMPLETE;
@@ -31,18 +23,18 @@ static void set_fill(const struct vg_model *model, const struct snapshot_set *se
 	doc_set_text(entry, "name", basename(set->id));
 	doc_printf(entry, "tag", SNAPSHOT_SET_TAG "%s", set->id);
 	doc_set_number(entry, "size", set->size);
-	for_each_lv(lv, model) {
+	for_each_lv(lv, model->graph) {
 		json_t *member;
 
-		if (!snapshot_set_holds(model, set, lv->key))
+		if (!snapshot_set_holds(model, set, lv->name))
 			continue;
 		member = doc_append(doc_array(entry, "snapshots"), json_object());
-		doc_set_text(member, "name", lv->key);
-		doc_set_text(member, "origin", vg_model_origin(model, lv->key));
-		(void)dm_config_get_uint64(lv->child, "creation_time", &created);
-		if (state == SET_COMPLETE && mir_src_has_word(lv, "tags", MIR_TAG_INVALID))
+		doc_set_text(member, "name", lv->name);
+		doc_set_text(member, "origin", lv_origin(lv)->name);
+		(void)dm_config_get_uint64(lv->section->child, "creation_time", &created);
+		if (state == SET_COMPLETE && lv_has_tag(lv, MIR_TAG_INVALID))
 			state = SET_INVALID;
-		if (is_merging(model, lv->key))
+		if (lv_is_merging(lv))
 			state = SET_MERGING;
 	}
 	doc_set_number(entry, "created", created);
@@ -54,8 +46,8 @@ static json_t *sets_list(const struct vg_model *model)
 	json_auto_t *sets = json_object();
 	struct snapshot_set set;
 
-	for_each_lv(lv, model)
-		if (snapshot_set_find(model, lv->key, &set) && !doc_get(sets, set.id))
+	for_each_lv(lv, model->graph)
+		if (snapshot_set_find(model, lv->name, &set) && !doc_get(sets, set.id))
 			set_fill(model, &set, doc_child(sets, set.id));
 	return doc_sorted(sets);
 }

@@ -117,7 +117,7 @@ static int mirror_place(const struct work *w, const char *name, const struct vg_
 	struct spread_request request = { .offline = offline, .arrays = arrays };
 	int r;
 
-	request.is_contiguous = !strcmp(vg_model_lv(model, name).alloc, "contiguous");
+	request.is_contiguous = !strcmp(lv_alloc_policy(vg_model_lv(model, name)), "contiguous");
 	commit_log_named_pvs(w->change.log_pvs, &request.named);
 	r = mir_edit_store(model->text, w->vg, name, w->change.store_legs, request, mirrored, err);
 	if (!r && arrays)
@@ -205,7 +205,7 @@ static int set_check(struct work *w, uint32_t count, uint32_t chunk_sect,
 
 		if (!cow)
 			return -EINVAL;
-		total_sect += vg_model_lv(model, cow).bytes / 512;
+		total_sect += vg_model_lv_bytes(model, vg_model_lv(model, cow)) / 512;
 		r = r ?: work_limits_check_store(each, count, chunk_sect, total_sect, err);
 	}
 	return r ?: cluster_check_node(count, err) == -E2BIG ? -E2BIG : 0;

@@ -179,9 +179,9 @@ bool suspect_alarms_update(struct mir_src *src)
 
 	if (!alarms.raised)
 		return false;
-	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
-		if (mir_src_has_word(lv, "tags", SUSPECT_TAG))
-			is_complete &= tagged_raise(src, lv, &alarms);
+	for_each_lv(lv, src->graph)
+		if (lv_has_tag(lv, SUSPECT_TAG))
+			is_complete &= tagged_raise(src, lv->section, &alarms);
 	if (is_complete)
 		alarm_each(ALARM_SNAPSHOT_SUSPECT, untagged_clear, &alarms);
 	dm_hash_destroy(alarms.raised);

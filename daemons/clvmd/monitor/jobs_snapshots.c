@@ -82,18 +82,18 @@ static int removal_end(const struct mir *store, struct cm_errmsg *err)
 int job_end_removals(struct job_run *run)
 {
 	struct vg_model *model;
-	struct cm_errmsg ignored;
 	int r = model_read(run->vg->name, TRIM_TAG_REMOVING, NULL, &model);
 
 	if (!model)
 		return r;
-	for_each_lv(lv, model) {
-		struct mir *store = NULL;
+	for_each_lv(lv, model->graph) {
+		struct mir *store;
 
-		if (mir_src_has_word(lv, "tags", TRIM_TAG_REMOVING) &&
-		    mir_src_has_word(lv, "tags", MIR_TAG_INVALID) &&
-		    !mir_any_from_tree(model->tree, run->vg->name, lv->key, &store, &ignored) &&
-		    store->is_store)
+		if (!lv_origin(lv) || !lv_has_tag(lv, TRIM_TAG_REMOVING) ||
+		    !lv_has_tag(lv, MIR_TAG_INVALID))
+			continue;
+		store = vg_model_mir(model, lv->name);
+		if (store)
 			r = removal_end(store, &run->note) ?: r;
 		mir_free(store);
 	}
@@ -111,11 +111,11 @@ int job_mirror_stores(struct job_run *run)
 
 	if (!model)
 		return r;
-	for_each_lv(lv, model) {
+	for_each_lv(lv, model->graph) {
 		struct mir *store = NULL;
 
-		if (!model->is_partial && mir_src_has_word(lv, "tags", POLICY_TAG_DUE) &&
-		    !mir_any_from_tree(model->tree, vg, lv->key, &store, &err) &&
+		if (!model->is_partial && lv_has_tag(lv, POLICY_TAG_DUE) &&
+		    !mir_any_from_tree(model->tree, vg, lv->name, &store, &err) &&
 		    store_mirror(store, &err)) {
 			run->note = err;
 			r = -EAGAIN;

@@ -295,32 +295,28 @@ static void short_legs_notice(struct listing_pass *pass, const struct mir *mir,
 		legs_report_failed(&live, legs);
 }
 
-/* Reading one LV visits all others, and a VG may have thousands of plain ones. */
-static bool is_of_interest(const struct model_lv *lv, const struct dm_config_node *node)
+/* A VG may have thousands of plain LVs, which need no closer look. */
+static bool is_of_interest(const struct model_lv *lv, const struct lv_node *node)
 {
-	for (const struct dm_config_value *tag = mir_src_list(node, "tags"); tag; tag = tag->next)
-		if (tag->type == DM_CFG_STRING && strstr(tag->v.str, REDUNDANCY_TAG))
-			return true;
-	return (lv && (lv_is_active(lv) || lv->listing.legs > 1 || lv->listing.legs_untagged)) ||
-	       !strcmp(dm_config_find_str(node->child, "segment1/type", ""), "mirror");
+	return node->type == &lv_type_mirror || lv_child(node, LV_ROLE_SNAPSHOT) ||
+	       lv_tag_suffix(node, REDUNDANCY_TAG) ||
+	       (lv && (lv_is_active(lv) || lv->listing.legs > 1 || lv->listing.legs_untagged));
 }
 
-static void lv_tell(struct listing_pass *pass, const struct dm_config_node *node)
+static void lv_tell(struct listing_pass *pass, const struct lv_node *node)
 {
 	struct fact fact = { .type = FACT_LV, .listing = { .name = "" } };
-	const struct lv_index *index = lv_index_of(pass->tree, pass->src.lvs);
 	const char *dm_name, *dm_uuid;
 	char uuid[MIR_UUID_BYTES];
 	struct mir *mir = NULL;
 
-	if (!mir_src_has_word(node, "status", "VISIBLE") || mir_src_uuid(&pass->src, node, uuid) ||
-	    mir_src_dm_names(&pass->src, node->key, uuid, &dm_name, &dm_uuid) ||
+	if (!node->has_visible_flag || mir_src_uuid(&pass->src, node->section, uuid) ||
+	    mir_src_dm_names(&pass->src, node->name, uuid, &dm_name, &dm_uuid) ||
 	    !cvw_dm_uuid_is_valid(dm_uuid))
 		return;
-	(void)snprintf(fact.listing.name, sizeof(fact.listing.name), "%s", node->key);
-	if ((is_of_interest(model_lv_find(pass->run->model, dm_uuid), node) ||
-	     (index && lv_index_find(index, LV_BY_ORIGIN, node->key))) &&
-	    !mir_any_from_tree(pass->tree, pass->src.vg_name, node->key, &mir, pass->src.err)) {
+	(void)snprintf(fact.listing.name, sizeof(fact.listing.name), "%s", node->name);
+	if (is_of_interest(model_lv_find(pass->run->model, dm_uuid), node) &&
+	    !mir_any_from_tree(pass->tree, pass->src.vg_name, node->name, &mir, pass->src.err)) {
 		listing_fill(pass, mir, &fact.listing);
 		short_legs_notice(pass, mir, &fact.listing);
 	}
@@ -373,12 +369,13 @@ static int lvs_list(const struct job_run *run, const struct metadata_view *view)
 	};
 	bool has_lvs;
 
-	if (!pass.tree || !pass.verified || !pass.offline || !pass.live || !pass.src.mem)
+	pass.src.graph = pass.tree ? vg_graph_of(pass.tree, run->vg->name) : NULL;
+	if (!pass.src.graph || !pass.verified || !pass.offline || !pass.live || !pass.src.mem)
 		return -ENOMEM;
 	has_lvs = !mir_src_open(&pass.src, pass.tree) && pass.src.lvs;
 	policy_tell(&pass.src, view);	/* first: the rule for a listed LV's guards relies on it */
 	if (has_lvs)
-		for (const struct dm_config_node *lv = pass.src.lvs->child; lv; lv = lv->sib)
+		for_each_lv(lv, pass.src.graph)
 			lv_tell(&pass, lv);
 	if (run->vg->lockspace)
 		pass.is_complete &= suspect_alarms_update(&pass.src);

@@ -78,12 +78,12 @@ static bool lvs_add(struct purge *purge, const char *vg_name, const struct vg_mo
 	src.err = &ignored;
 	if (src.lvs && mir_src_open(&src, text->tree))
 		return false;
-	for_each_lv(lv, text) {
-		if (mir_src_uuid(&src, lv, uuid) ||
-		    mir_src_dm_names(&src, lv->key, uuid, &dm_name, &dm_uuid))
+	for_each_lv(lv, text->graph) {
+		if (mir_src_uuid(&src, lv->section, uuid) ||
+		    mir_src_dm_names(&src, lv->name, uuid, &dm_name, &dm_uuid))
 			return false;
 		doc_set_add(purge->lv_uuids, uuid);
-		if (dm_config_find_node(lv->child, "lock_args"))
+		if (mir_src_list(lv->section, "lock_args"))
 			lvmlockd_lv_note(vg_name, uuid);
 		hash = disk_uuid_hash(dm_uuid);
 		if (!dm_hash_insert_binary(purge->lvs, &hash, sizeof(hash), purge))

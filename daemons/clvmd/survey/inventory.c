@@ -199,8 +199,8 @@ void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_
 	for (const char **tag = vg_tags; tag && *tag; tag++)
 		if (domain_declared_by(*tag))
 			doc_set_add(doc_child(vg, "domains"), domain_declared_by(*tag));
-	for (node = src->lvs ? src->lvs->child : NULL; node; node = node->sib)
-		acceptances_add(vg, node);
+	for_each_lv(lv, src->graph)
+		acceptances_add(vg, lv->section);
 	doc_set(vg, "accepted_setup", acceptances_of(src->vg));
 	policy_add(inventory, src, tree);
 	inventory_add_plain(inventory, src);

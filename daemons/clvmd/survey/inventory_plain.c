@@ -10,12 +10,12 @@
 #define DEPTH_MAX 8U
 
 struct descent {
-	const struct mir_src *src;
+	const struct vg_graph *graph;
 	json_t *sets;		/* each { needed, parts }, where a part is a list of PVs */
 	unsigned int depth;
 };
 
-static void lv_descend(struct descent down, const struct dm_config_node *lv, json_t *pvs);
+static void lv_descend(struct descent down, const struct lv_node *lv, json_t *pvs);
 
 static void value_descend(struct descent down, const struct dm_config_value *value, json_t *pvs)
 {
@@ -23,77 +23,73 @@ static void value_descend(struct descent down, const struct dm_config_value *val
 
 	if (value->type != DM_CFG_STRING)
 		return;
-	pv = mir_src_child(down.src->pvs, value->v.str);
+	pv = mir_src_child(down.graph->pvs, value->v.str);
 	if (pv)
 		doc_set_add(pvs, dm_config_find_str(pv->child, "id", ""));
 	else
-		lv_descend(down, mir_src_lv(down.src, value->v.str), pvs);
+		lv_descend(down, vg_graph_find(down.graph, value->v.str), pvs);
 }
 
-/* Its list has pairs of a metadata LV and an image. RAID 10 mirrors neighboring images. */
-static void raid_descend(struct descent down, const char *lv, const struct dm_config_node *seg,
-			 const char *type)
+static void images_descend(struct descent down, const struct lv_node *lv,
+			   const struct dm_config_node *seg)
 {
-	size_t width = strncmp(type, "raid10", 6) ? SIZE_MAX : 2;
-	size_t parities = type[4] == '6' ? 2 : 1, count = 0;
+	const struct lv_redundancy *rule = lv->type->redundancy;
+	size_t count = 0;
 	json_t *set = NULL;
 
-	for (const struct dm_config_value *v = mir_src_list(seg, "raids"); v && v->next;
-	     v = v->next->next) {
+	for (const struct dm_config_value *v = mir_src_list(seg, lv->type->links->key);
+	     v && v->next; v = v->next->next) {
 		json_auto_t *pvs = json_object();
 
-		if (!(count % width)) {
+		if (!(count % rule->set_size)) {
 			set = doc_append(down.sets, json_object());
-			doc_set_text(set, "raid", lv);
+			doc_set_text(set, "raid", lv->name);
 			doc_set_number(set, "first_image", count);
 		}
 		count++;
 		value_descend(down, v, pvs);
 		value_descend(down, v->next, pvs);
 		doc_append(doc_array(set, "parts"), doc_sorted(pvs));
-		doc_set_number(set, "needed", type[4] == '1' ? 1 : count - parities);
+		doc_set_number(set, "needed", count > rule->spare ? count - rule->spare : 1);
 	}
 }
 
-static void lv_descend(struct descent down, const struct dm_config_node *lv, json_t *pvs)
+static void links_descend(struct descent down, const struct lv_node *lv,
+			  const struct dm_config_node *seg, json_t *pvs)
 {
-	static const char *const keys[] = {
-		"stripes", "mirrors", "raid0_lvs", "raids", "thin_pool", "pool", "metadata", "data",
-		"origin", "external_origin", "cache_pool", "writecache", "meta_dev", "vdo_pool",
-	};
+	for (const struct lv_link *link = lv->type->links; link->key; link++) {
+		if (!link->is_needed)
+			continue;
+		for (const struct dm_config_value *v = mir_src_list(seg, link->key); v; v = v->next)
+			value_descend(down, v, pvs);
+	}
+}
 
+/* Shared LVs are no children in the graph, so damaged metadata can lead in a circle here. */
+static void lv_descend(struct descent down, const struct lv_node *lv, json_t *pvs)
+{
 	if (!lv || ++down.depth > DEPTH_MAX)
 		return;
-	for (const struct dm_config_node *seg = lv->child; seg; seg = seg->sib) {
-		const char *type = seg->child ? dm_config_find_str(seg->child, "type", "") : "";
-
-		if (!strncmp(type, "raid", 4) && type[4] != '0') {
-			raid_descend(down, lv->key, seg, type);
-			continue;
-		}
-		for (size_t i = 0; *type && i < CM_ARRAY_COUNT(keys); i++) {
-			const struct dm_config_value *v = mir_src_list(seg, keys[i]);
-
-			if (!strcmp(type, "thin") && !strcmp(keys[i], "origin"))
-				continue;	/* which has the same pool */
-			for (; v; v = v->next)
-				value_descend(down, v, pvs);
-		}
+	for_each_segment(seg, lv->section) {
+		if (lv->type->redundancy)
+			images_descend(down, lv, seg);
+		else
+			links_descend(down, lv, seg, pvs);
 	}
 }
 
 /* Thousands of LVs have few layouts, so the report lists their names by layout. */
-static void lv_add(json_t *groups, const struct mir_src *src, const struct dm_config_node *lv)
+static void lv_add(json_t *groups, const struct vg_graph *graph, const struct lv_node *lv)
 {
 	json_auto_t *sets = json_array();
 	json_auto_t *pvs = json_object();
 	char *key;
 
-	lv_descend((struct descent){ src, sets, 0 }, lv, pvs);
+	lv_descend((struct descent){ graph, sets, 0 }, lv, pvs);
 	doc_append(sets, json_pack("{si s[o]}", "needed", 1, "parts", doc_sorted(pvs)));
 	key = json_dumps(sets, DOC_DUMP_FLAGS);
 	doc_set(doc_child(groups, key), "sets", json_incref(sets));
-	doc_append(doc_array(doc_child(groups, key), "names"), json_string(lv->key));
+	doc_append(doc_array(doc_child(groups, key), "names"), json_string(lv->name));
 	free(key);
 }
 
@@ -111,14 +107,14 @@ void inventory_add_plain(json_t *inventory, const struct mir_src *src)
 
 	names_add(listed, doc_get(inventory, "mirrors"));
 	names_add(listed, doc_get(inventory, "snapshots"));
-	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
-		if (mir_src_has_word(lv, "status", "VISIBLE") && !doc_get(listed, lv->key) &&
-		    !mir_src_has_word(lv, "tags", MIR_TAG_NEW) && !strstr(lv->key, MOVE_SUFFIX) &&
-		    !lv_index_key(lv, LV_BY_STORE))
-			lv_add(groups, src, lv);
-	for (const struct dm_config_node *lv = src->lvs ? src->lvs->child : NULL; lv; lv = lv->sib)
-		if (store_layer_is_outgrown(lv))
-			doc_set_add(doc_child(inventory, "outgrown"), lv->key);
+	for_each_lv(lv, src->graph) {
+		if (lv->has_visible_flag && lv->type != &lv_type_snapshot &&
+		    !doc_get(listed, lv->name) && !lv_has_tag(lv, MIR_TAG_NEW) &&
+		    !strstr(lv->name, MOVE_SUFFIX))
+			lv_add(groups, src->graph, lv);
+		if (store_layer_is_outgrown(lv->section))
+			doc_set_add(doc_child(inventory, "outgrown"), lv->name);
+	}
 	if (json_object_size(groups))
 		doc_set(doc_get(inventory, "vg"), "plain", doc_sorted(groups));
 }

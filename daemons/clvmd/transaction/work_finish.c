@@ -16,16 +16,15 @@
 #include "lib/metadata/discards.h"
 #include "lib/metadata/store_layer.h"
 
-static bool is_abandoned(const struct dm_config_node *lv)
+static bool is_abandoned(const struct lv_node *lv)
 {
-	return mir_src_has_word(lv, "tags", MIR_TAG_CREATING) &&
-	       mir_src_has_word(lv, "status", "VISIBLE");
+	return lv->has_visible_flag && lv_has_tag(lv, MIR_TAG_CREATING);
 }
 
 static bool has_work(const struct vg_model *model)
 {
-	for_each_lv(lv, model)
-		if (is_abandoned(lv) || store_layer_is_orphan(&model->src, lv))
+	for_each_lv(lv, model->graph)
+		if (is_abandoned(lv) || store_layer_is_orphan(&model->src, lv->section))
 			return true;
 	return discards_are_due(model);
 }
@@ -35,7 +34,7 @@ static int lv_release(const struct vg_model *model, const char *name, struct cm_
 {
 	const struct lvmlockd_lv lock = {
 		.vg_name = model->src.vg_name, .vg_lock_args = model->lock_args, .lv_name = name,
-		.lv_uuid = vg_model_lv(model, name).uuid, .lv_lock_args = "dlm",
+		.lv_uuid = lv_uuid(vg_model_lv(model, name)), .lv_lock_args = "dlm",
 	};
 	enum lvmlockd_mode mode = LVMLOCKD_UN;
 	struct mir *mir = NULL;
@@ -50,23 +49,23 @@ static int lv_release(const struct vg_model *model, const char *name, struct cm_
 	return r ? r : lvmlockd_lv_hold(&lock, &fd, err);	/* until this process ends */
 }
 
-static int creation_undo(const struct vg_model *model, const struct dm_config_node *lv,
+static int creation_undo(const struct vg_model *model, const struct lv_node *lv,
 			 struct cm_errmsg *err)
 {
 	/* Without the other tag, somebody has put the LV to use. */
-	bool is_empty = mir_src_has_word(lv, "tags", MIR_TAG_NEW);
-	int r = is_empty ? lv_release(model, lv->key, err) : 0;
+	bool is_empty = lv_has_tag(lv, MIR_TAG_NEW);
+	int r = is_empty ? lv_release(model, lv->name, err) : 0;
 	char words[3 * CVW_NAME_BYTES];
 
 	is_empty &= r != -EAGAIN;
 	(void)snprintf(words, sizeof(words), "%s\t%s/%s",
 		       is_empty ? "lvremove" : "lvchange\t--deltag=" MIR_TAG_CREATING,
-		       model->src.vg_name, lv->key);
+		       model->src.vg_name, lv->name);
 	if (!r || !is_empty)
 		r = work_vg_run(&(struct work_command){ .words = words }, err);
 	if (!r && is_empty)
 		work_say("log %s/%s was left by an lvcreate that was killed: removed",
-			 model->src.vg_name, lv->key);
+			 model->src.vg_name, lv->name);
 	return r;
 }
 
@@ -84,10 +83,10 @@ static int orphans_remove(struct work *w, struct vg_model **model, struct cm_err
 	char words[3 * CVW_NAME_BYTES] = "";
 	int r = 0;
 
-	for_each_lv(lv, *model) {
-		if (r || !store_layer_is_orphan(&(*model)->src, lv))
+	for_each_lv(lv, (*model)->graph) {
+		if (r || !store_layer_is_orphan(&(*model)->src, lv->section))
 			continue;
-		(void)snprintf(words, sizeof(words), "lvremove\t%s/%s", w->vg, lv->key);
+		(void)snprintf(words, sizeof(words), "lvremove\t%s/%s", w->vg, lv->name);
 		r = freed_stores_check((*model)->text, err) ?:
 		    work_vg_run(&(struct work_command){ .words = words }, err);
 	}
@@ -109,7 +108,7 @@ static int finish(const struct work *w, const struct vg_model *model, struct cm_
 	cm_err_set(err, "a PV of %s has failed to discard freed extents", w->vg);
 	r = words ? work_vg_run(&command, err) : discards_are_due(model) ? -EIO : 0;
 	free(words);
-	for_each_lv(lv, model)
+	for_each_lv(lv, model->graph)
 		if (is_abandoned(lv))
 			r = creation_undo(model, lv, err) ?: r;
 	return r;

@@ -279,7 +279,7 @@ static bool mirror_find_cached(const char *name, const struct opts *opts, struct
 	    !mir->is_plain && !mir->move && !mir->snapshot_count && mir->is_visible &&
 	    !strstr(path.lv, "_mlog") && !mir_src_is_in_use(&model->src, path.lv) &&
 	    !dmdev_info(mir->dm_uuid, &info, &err)) {
-		struct lv_model found = vg_model_lv(model, path.lv);
+		const struct lv_node *found = vg_model_lv(model, path.lv);
 		struct vg_lv *lv = cmlvm_alloc(1, sizeof(*lv));
 
 		memcpy(lv->vg, path.vg, sizeof(lv->vg));
@@ -287,9 +287,9 @@ static bool mirror_find_cached(const char *name, const struct opts *opts, struct
 		vg_dm_name(lv);
 		vg_lv_uuids_set(lv, mir->vg_uuid, mir->lv_uuid);
 		vg_fields_take(lv, model->lock_type, model->tags);
-		lv_tags_take(lv, found.tags,
-			     mir_src_has_word(found.node, "flags", "ACTIVATION_SKIP"));
-		lv->autoactivates = !mir_src_has_word(found.node, "flags", "NOAUTOACTIVATE");
+		lv_tags_take(lv, vg_model_lv_tags(model, found),
+			     mir_src_has_word(found->section, "flags", "ACTIVATION_SKIP"));
+		lv->autoactivates = !mir_src_has_word(found->section, "flags", "NOAUTOACTIVATE");
 		lv->is_mirror = true;
 		lv->is_core_log = !mir->has_log;
 		lv->is_active_here = info.exists;
@@ -432,7 +432,8 @@ bool vg_lv_lock(const struct vg_lv *lv, const struct opts *opts, struct lvmlockd
 	if (model)
 		*lock = (struct lvmlockd_lv){
 			.vg_name = lv->vg, .vg_lock_args = model->lock_args, .lv_lock_args = "dlm",
-			.lv_name = vg_lv_top(lv), .lv_uuid = vg_model_lv(model, vg_lv_top(lv)).uuid,
+			.lv_name = vg_lv_top(lv),
+			.lv_uuid = lv_uuid(vg_model_lv(model, vg_lv_top(lv))),
 		};
 	return model && *lock->lv_uuid;
 }

@@ -309,7 +309,7 @@ static int create_undo(const struct create *create)
 
 	/* t0: we ask whether to wipe a signature; t1: somebody removes the LV, and makes another
 	 * one of that name; t2: the answer is no. */
-	if (!now || strcmp(vg_model_lv(now, lv->lv).uuid, lv->uuid))
+	if (!now || strcmp(lv_uuid(vg_model_lv(now, lv->lv)), lv->uuid))
 		goto left;
 	if (vg_lv_mode_here(lv) != VG_LV_INACTIVE &&
 	    clvmd_deactivate(lv->vg, lv->lv, CLVMD_ALL) &&

@@ -44,13 +44,10 @@ static int discards_defer(const struct vg_lv *lv, const struct opts *opts)
 	const struct vg_model *model = settings_bool("devices/issue_discards", false) &&
 		!opts_has(opts, "test") ? metadata_model(lv->vg, opts) : NULL;
 	struct args words = ARGS_EMPTY;
-	struct cm_errmsg ignored;
-	struct mir *mir = NULL;
-	char *command = NULL;
+	struct mir *mir = vg_model_mir(model, vg_lv_top(lv));
+	char *command = mir ? discards_command(mir, model->pvs, true) : NULL;
 	int code;
 
-	if (model && !mir_any_from_tree(model->tree, lv->vg, vg_lv_top(lv), &mir, &ignored))
-		command = discards_command(mir, model->pvs, true);
 	mir_free(mir);
 	if (!command)
 		return STOCK_OK;

@@ -25,7 +25,7 @@ int move_job_read(const struct vg_lv *lv, const struct opts *opts, struct mir **
 	struct cm_errmsg err;
 	const struct vg_model *model = metadata_model(lv->vg, opts);
 
-	if (model && !mir_any_from_text(model->text, lv->vg, lv->lv, mir, &err))
+	if (model && !mir_any_from_tree(model->tree, lv->vg, lv->lv, mir, &err))
 		return STOCK_OK;
 	if (model)
 		(void)fprintf(stderr, "  %s.\n", err.text);
@@ -144,7 +144,7 @@ static void state_read(struct move_job *job, const struct opts *opts)
 	struct mir *mir = NULL;
 
 	/* A snapshot can be removed while it moves, and its name be used again. */
-	if (model && strcmp(vg_model_lv(model, job->lv.lv).uuid, job->lv.uuid) != 0 &&
+	if (model && strcmp(lv_uuid(vg_model_lv(model, job->lv.lv)), job->lv.uuid) != 0 &&
 	    job->lv.is_store) {
 		job->state = MOVE_FINISHED;
 		job->fraction = 1;

@@ -77,7 +77,7 @@ static int vgs_remove(const struct vg_lvs *lvs, const struct opts *opts)
 		const struct vg_lv *lv = &lvs->lv[i];
 		const struct vg_model *left = stopped[i] ? metadata_model(lv->vg, opts) : NULL;
 
-		if (left && vg_model_lv(left, lv->lv).node)
+		if (vg_model_lv(left, lv->lv))
 			(void)act_self(lv->vg, lv->lv, opts, "lvchange", stopped[i]);
 	}
 	free((void *)stopped);

@@ -98,10 +98,10 @@ static int plan_read(struct plan *plan, const struct opts *opts)
 	if (!model)
 		return STOCK_FAILED;
 	CM_ASSERT(plan->legs.leg_count <= MIR_LEGS_MAX);
-	args_split(&plan->old_tags, vg_model_lv(model, plan->lv->lv).tags, ",");
+	args_split(&plan->old_tags, vg_model_lv_tags(model, vg_model_lv(model, plan->lv->lv)), ",");
 	for (unsigned int i = 0; i < plan->legs.leg_count; i++) {
 		(void)snprintf(plan->tag[i], sizeof(plan->tag[i]), READ_POLICY_TAG "%s",
-			       vg_model_lv(model, plan->legs.leg_lv.word[i]).uuid);
+			       lv_uuid(vg_model_lv(model, plan->legs.leg_lv.word[i])));
 		plan->is_wanted[i] = args_hold(&plan->old_tags, plan->tag[i]);
 	}
 	return code;

@@ -43,7 +43,7 @@ static int lists_apply(const struct vg_lv *lv, const struct opts *opts,
 	int r = model ? host_tags_read(opts, &lists.host) : -EIO;
 
 	if (!r) {
-		args_split(&tags, vg_model_lv(model, lv->lv).tags, ",");
+		args_split(&tags, vg_model_lv_tags(model, vg_model_lv(model, lv->lv)), ",");
 		args_split(&tags, model->tags, ",");
 	}
 	mir.tag = (const char **)tags.word;
@@ -99,8 +99,7 @@ static int access_check(const struct vg_lv *lv, bool wants_read_only, const stru
 	if (!vg_lv_is_read_only_here(lv))
 		return 0;
 	model = metadata_model(lv->vg, opts);
-	if (model && vg_model_lv(model, lv->lv).node &&
-	    mir_src_is_writable(vg_model_lv(model, lv->lv).node))
+	if (vg_model_lv(model, lv->lv) && mir_src_is_writable(vg_model_lv(model, lv->lv)->section))
 		(void)fprintf(stderr, "  WARNING: %s/%s stays read-only on this node until it is "
 			      "deactivated (lvchange -aln).\n", lv->vg, lv->lv);
 	return 0;

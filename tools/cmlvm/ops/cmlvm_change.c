@@ -130,12 +130,9 @@ static void failures_await(const struct lv_change *change, size_t count, const s
 	uint64_t end_ms = cm_clock_ms() + LEG_NOTICE_MS;
 
 	for (size_t i = 0; model && model->is_partial && i < count; i++) {
-		struct cm_errmsg ignored;
-		struct mir *mir;
+		struct mir *mir = vg_model_mir(model, change[i].lv);
 
-		if (mir_any_from_text(model->text, change[i].vg, change[i].lv, &mir, &ignored))
-			continue;
-		while (has_unnoticed_failure(mir) && cm_clock_ms() < end_ms)
+		while (mir && has_unnoticed_failure(mir) && cm_clock_ms() < end_ms)
 			(void)poll(NULL, 0, NOTICE_STEP_MS);
 		mir_free(mir);
 	}

@@ -52,13 +52,13 @@ static void segment_add(void *ctx, const char *line)
 
 static bool part_refuses(const char *vg, const char *part, const struct opts *opts)
 {
-	const struct vg_model *model = metadata_model_quietly(vg, opts);
+	const struct lv_node *owner = lv_owner(vg_model_lv(metadata_model_quietly(vg, opts), part));
 	char name[2 * VG_NAME_MAX + 2];
 	struct vg_lvs lvs = { NULL, 0 };
 	struct opts named = *opts;
 	bool is_refused;
 
-	(void)snprintf(name, sizeof(name), "%s/%s", vg, model ? vg_model_owner(model, part) : part);
+	(void)snprintf(name, sizeof(name), "%s/%s", vg, owner ? owner->name : part);
 	named.positional = (const char *[]){ name };
 	named.positional_count = 1;
 	(void)vg_lvs_find(&named, &lvs);

@@ -171,16 +171,6 @@ static int command_validate(struct args *command, const struct opts *opts)
 	return code;
 }
 
-static struct mir *origin_parse(const struct vg_lv *lv, const struct opts *opts)
-{
-	const struct vg_model *model = metadata_model(lv->vg, opts);
-	struct cm_errmsg ignored;
-	struct mir *mir;
-
-	return model && !mir_any_from_text(model->text, lv->vg, lv->lv, &mir, &ignored) ? mir :
-											  NULL;
-}
-
 /* A test run takes no locks, so the command can still fail. */
 static void stores_remirror(const struct vg_lv *lv, const struct mir *before,
 			    const struct opts *opts)
@@ -233,7 +223,7 @@ int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct arg
 		return stock_spawn(words);
 	args_add_list(&command, (const char *const *)words->word);
 	if (stores_are_mirrored(lv, opts, NULL)) {
-		before = origin_parse(lv, opts);
+		before = vg_model_mir(metadata_model(lv->vg, opts), lv->lv);
 		code = command_validate(&command, opts);
 	}
 	code = code ?: command_run(lv, before, opts, &command);

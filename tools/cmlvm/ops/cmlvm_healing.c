@@ -29,9 +29,12 @@ struct yield {
 
 static const char *origin_of(struct yield *yield, const char *vg, const char *name)
 {
+	const struct lv_node *origin;
+
 	if (!yield->model || strcmp(yield->model->src.vg_name, vg) != 0)
 		yield->model = metadata_model_quietly(vg, yield->opts);
-	return yield->model ? vg_model_origin(yield->model, name) : NULL;
+	origin = lv_origin(vg_model_lv(yield->model, name));
+	return origin ? origin->name : NULL;
 }
 
 static bool may_concern(struct yield *yield, const struct lv_path *lv)

@@ -53,20 +53,22 @@ static void layout_read(const struct vg_model *model, const struct vg_lv *lv, st
 int legs_read(const struct vg_lv *lv, const struct opts *opts, struct legs *legs)
 {
 	const struct vg_model *model = metadata_model(lv->vg, opts);
-	struct lv_model found;
+	const struct lv_node *found;
 
 	memset(legs, 0, sizeof(*legs));
 	if (!model)
 		return STOCK_FAILED;
 	found = vg_model_lv(model, lv->lv);
-	legs->extent_count = found.extent_count;
+	legs->extent_count = lv_extent_count(found);
 	legs->extent_bytes = model->src.extent_sect * 512;
-	legs->lv_bytes = found.bytes;
-	legs->region_bytes = found.region_bytes;
-	snprintf(legs->lv_alloc, sizeof(legs->lv_alloc), "%s", found.alloc);
+	legs->lv_bytes = vg_model_lv_bytes(model, found);
+	if (found && found->segment)
+		legs->region_bytes = 512 *
+			(uint64_t)dm_config_find_int64(found->segment->child, "region_size", 0);
+	snprintf(legs->lv_alloc, sizeof(legs->lv_alloc), "%s", lv_alloc_policy(found));
 	snprintf(legs->vg_alloc, sizeof(legs->vg_alloc), "%s", model->alloc);
-	for_each_lv(other, model)
-		args_add(&legs->lv, other->key);
+	for_each_lv(other, model->graph)
+		args_add(&legs->lv, other->name);
 	layout_read(model, lv, legs);
 	legs->unknown = resolve_unknown_pv(model, opts);
 	for_each_pv(pv, model)
@@ -83,11 +85,9 @@ int legs_read(const struct vg_lv *lv, const struct opts *opts, struct legs *legs
 void legs_add_destination(const struct vg_lv *lv, const struct opts *opts, struct legs *legs)
 {
 	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
-	struct cm_errmsg ignored;
-	struct mir *mir = NULL;
+	struct mir *mir = vg_model_mir(model, lv->lv);
 
-	if (model && !mir_from_text(model->text, lv->vg, lv->lv, &mir, &ignored) && mir->move &&
-	    mir->move->destination_lv) {
+	if (mir && mir->move && mir->move->destination_lv && !mir->is_plain) {
 		args_free(&legs->leg_pv);
 		for (unsigned int nr = 0; nr < legs->leg_count; nr++) {
 			vg_model_areas(model, legs->leg_lv.word[nr], area_add, &legs->leg_pv);

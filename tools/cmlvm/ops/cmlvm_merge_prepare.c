@@ -116,7 +116,7 @@ static bool redundancy_plan(const struct plan *p, struct merge *m)
 	if (store && state == COPY_NONE)
 		return risk_is_forced(p, m, "a leg of it has failed or is offline");
 	if (!store && opts_has(p->opts, "force") &&
-	    vg_tags_hold(vg_model_lv(model, m->snapshot->store.lv_name).tags, POLICY_TAG_EXEMPT))
+	    lv_has_tag(vg_model_lv(model, m->snapshot->store.lv_name), POLICY_TAG_EXEMPT))
 		return risk_is_forced(p, m, "it is exempt");
 	if (!clvmd_is_running() || (!store && access(MODULE_DIR, F_OK)))
 		return risk_is_forced(p, m, "that needs clvmd and the kernel module");
@@ -305,7 +305,7 @@ static bool store_extend(const struct plan *p, const struct merge *m, uint32_t n
 	if (!act_self(p->vg, store->lv_name, p->opts, "lvextend", "-qq", size))
 		return true;
 	model = metadata_model(p->vg, p->opts);
-	return model && vg_model_lv(model, store->lv_name).extent_count >= extents;
+	return model && lv_extent_count(vg_model_lv(model, store->lv_name)) >= extents;
 }
 
 static bool stores_extend(const struct plan *p, const struct merge *m)

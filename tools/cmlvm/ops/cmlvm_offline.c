@@ -11,11 +11,11 @@
 
 #define VIRTUAL_TYPES "zero error"
 
-static bool conversion_allocates(const struct lv_model *found, const struct vg_lv *lv,
+static bool conversion_allocates(const struct lv_node *found, const struct vg_lv *lv,
 				 const struct opts *opts)
 {
 	const char *mirrors = opts_value(opts, "mirrors");
-	const struct dm_config_node *node = found->node->child;
+	const struct dm_config_node *node = found->section->child;
 	int legs = dm_config_find_int(node, "segment1/mirror_count",
 				      dm_config_find_int(node, "segment1/device_count", 1));
 
@@ -27,37 +27,39 @@ static bool conversion_allocates(const struct lv_model *found, const struct vg_l
 	       (lv->is_mirror && lv->is_core_log && opts_is(opts, "mirrorlog", "disk"));
 }
 
-static bool resize_allocates(const struct lv_model *found, const struct opts *opts)
+static bool resize_allocates(const struct vg_model *model, const struct lv_node *found,
+			     const struct opts *opts)
 {
 	const char *size = opts_value(opts, "size"), *extents = opts_value(opts, "extents");
 	const char *value = size ?: extents;
 	uint64_t bytes;
 
 	if (words_hold(VIRTUAL_TYPES " thin vdo",
-		       dm_config_find_str(found->node->child, "segment1/type", "zero")))
+		       dm_config_find_str(found->section->child, "segment1/type", "zero")))
 		return false;
 	if (!value)
 		return opts_has_any(opts, "poolmetadatasize usepolicies");
 	if (*value == '+' || *value == '-' || strchr(value, '%'))
 		return *value != '-';
-	return size ? resolve_size(size, 'm', &bytes) && bytes > found->bytes :
-		      strtoull(extents, NULL, 10) > found->extent_count;
+	if (size)
+		return resolve_size(size, 'm', &bytes) && bytes > vg_model_lv_bytes(model, found);
+	return strtoull(extents, NULL, 10) > lv_extent_count(found);
 }
 
 /* To other commands, PVs mean what is to be removed, or are an error. */
 static bool allocates(const char *command, const struct vg_model *model, const struct vg_lv *lv,
 		      const struct opts *opts)
 {
-	struct lv_model found = vg_model_lv(model, lv->lv);
+	const struct lv_node *found = vg_model_lv(model, lv->lv);
 
 	if (!strcmp(command, "pvmove"))
 		return opts->positional_count && !opts_has(opts, "abort");
 	if (!strcmp(command, "lvcreate"))
 		return opts_has_any(opts, "size extents") && !opts_is(opts, "type", VIRTUAL_TYPES);
-	if (!found.node || !strcmp(command, "lvreduce"))
+	if (!found || !strcmp(command, "lvreduce"))
 		return false;
-	return !strcmp(command, "lvconvert") ? conversion_allocates(&found, lv, opts) :
-					       resize_allocates(&found, opts);
+	return !strcmp(command, "lvconvert") ? conversion_allocates(found, lv, opts) :
+					       resize_allocates(model, found, opts);
 }
 
 struct plain_command {
@@ -105,7 +107,6 @@ void offline_avoid(struct args *words, const struct vg_lv *lv, const struct opts
 	};
 	const struct vg_model *model = lv->lock == VG_LOCK_DLM && opts->positional_count < 2 ?
 				       metadata_model_quietly(lv->vg, opts) : NULL;
-	struct cm_errmsg ignored;
 	struct mir *mir = NULL;
 
 	has_offline = model && model->has_offline_pv;
@@ -115,8 +116,9 @@ void offline_avoid(struct args *words, const struct vg_lv *lv, const struct opts
 	if (!opts->positional_count)
 		args_add(words, lv->vg);
 	/* Plain LVM writes to all legs, so none of them is out of use. */
-	if (grows && !mir_any_from_tree(model->tree, lv->vg, lv->lv, &mir, &ignored) &&
-	    mir->is_plain)
+	if (grows)
+		mir = vg_model_mir(model, lv->lv);
+	if (mir && mir->is_plain)
 		pv_rank_request_grow(&c.request, mir);
 	candidates_choose(model, &c);
 	/* Without room, LVM gets the full PVs, and refuses unless it can do without. */

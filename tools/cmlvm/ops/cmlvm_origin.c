@@ -13,21 +13,14 @@
 
 #define STATUS_TIMEOUT_S 10
 
-static void segment_note(struct origin *origin, const struct mir_src *src,
-			 const struct dm_config_node *values)
+static void store_note(struct origin *origin, const struct lv_node *store)
 {
-	const char *merging = dm_config_find_str(values, "merging_store", NULL);
-	const char *store = dm_config_find_str(values, "cow_store", merging);
-	const struct dm_config_node *cow = store ? mir_src_child(src->lvs, store) : NULL;
-
-	if (!cow || strcmp(dm_config_find_str(values, "origin", ""), origin->lv.lv) != 0)
-		return;
 	origin->snapshot_count++;
-	origin->is_merging |= merging != NULL;
-	if (merging)
-		(void)snprintf(origin->merging, sizeof(origin->merging), "%s", merging);
-	if (mir_src_has_word(cow, "tags", MIR_TAG_INVALID))
-		(void)snprintf(origin->invalid, sizeof(origin->invalid), "%s", store);
+	origin->is_merging |= lv_is_merging(store);
+	if (lv_is_merging(store))
+		(void)snprintf(origin->merging, sizeof(origin->merging), "%s", store->name);
+	if (lv_has_tag(store, MIR_TAG_INVALID))
+		(void)snprintf(origin->invalid, sizeof(origin->invalid), "%s", store->name);
 }
 
 static void default_name_note(struct origin *origin, const char *name)
@@ -47,6 +40,7 @@ int origin_read(const struct vg_lv *lv, const struct opts *opts, struct origin *
 {
 	struct origin found = { .snapshot_count = 0 };
 	const struct vg_model *model = NULL;
+	const struct lv_node *node;
 
 	(void)snprintf(found.name, sizeof(found.name), "%s/%s", lv->vg, vg_lv_top(lv));
 	if (change_find_name(opts, found.name, &found.lv))
@@ -56,16 +50,13 @@ int origin_read(const struct vg_lv *lv, const struct opts *opts, struct origin *
 	if (!model)
 		return STOCK_FAILED;
 	found.extent_sect = model->src.extent_sect;
-	found.size_sect = vg_model_lv(model, found.lv.lv).bytes / 512;
-	found.may_stay_exclusive = vg_tags_hold(vg_model_lv(model, found.lv.lv).tags,
-						POLICY_ACCEPTS_EXCLUSIVE);
-	for_each_lv(other, model) {
-		const struct dm_config_node *seg = mir_src_child(other, "segment1");
-
-		default_name_note(&found, other->key);
-		if (seg)
-			segment_note(&found, &model->src, seg->child);
-	}
+	node = vg_model_lv(model, found.lv.lv);
+	found.size_sect = vg_model_lv_bytes(model, node) / 512;
+	found.may_stay_exclusive = lv_has_tag(node, POLICY_ACCEPTS_EXCLUSIVE);
+	for_each_lv_store(store, node)
+		store_note(&found, store);
+	for_each_lv(other, model->graph)
+		default_name_note(&found, other->name);
 	*origin = found;
 	return STOCK_OK;
 }
@@ -78,12 +69,9 @@ static void merging_add(struct vg_lvs *lvs, const char *vg, const struct opts *o
 
 	if (!model)
 		return;
-	for_each_lv(lv, model) {
-		const char *store = dm_config_find_str(lv->child, "segment1/merging_store", NULL);
-
-		if (store)
-			args_addf(&names, "%s/%s", vg, store);
-	}
+	for_each_lv(lv, model->graph)
+		if (lv_is_merging(lv))
+			args_addf(&names, "%s/%s", vg, lv->name);
 	for (size_t i = 0; i < names.count; i++) {
 		struct vg_lv *grown;
 

@@ -14,12 +14,10 @@
 static bool lacks_log_copy(const struct vg_lv *lv, const struct opts *opts)
 {
 	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
-	struct cm_errmsg ignored;
-	struct mir *mir = NULL;
+	struct mir *mir = model && model->is_partial ? vg_model_mir(model, lv->lv) : NULL;
 	bool lacks = false;
 
-	if (!model || !model->is_partial ||
-	    mir_any_from_tree(model->tree, lv->vg, lv->lv, &mir, &ignored))
+	if (!mir)
 		return false;
 	for (uint32_t i = 0; mir->log_count > 1 && i < mir->log_count; i++)
 		lacks |= !mir_sub_is_complete(&mir->log_copy[i]);

@@ -322,14 +322,13 @@ static int vg_plan(struct restore *restore, const struct vg_lvs *lvs, const stru
 	r = vg_tags_keep(restore, backup);
 	for (size_t i = 0; !r && i < lvs->count; i++)
 		r = layout_check(restore, backup, &lvs->lv[i], opts);
-	for_each_lv(lv, backup) {
-		if (r || !(mir_src_has_word(lv, "status", "VISIBLE") ||
-			   vg_model_origin(backup, lv->key)))
+	for_each_lv(lv, backup->graph) {
+		if (r || !lv_is_named(lv))
 			continue;
 		/* The LV may hold data by now, and clvmd would remove it. */
-		if (mir_src_has_word(lv, "tags", MIR_TAG_CREATING))
-			r = lv_tag_set(restore, lv->key, MIR_TAG_CREATING, false);
-		r = r ?: lv_visit(restore, backup->tree, lv->key);
+		if (lv_has_tag(lv, MIR_TAG_CREATING))
+			r = lv_tag_set(restore, lv->name, MIR_TAG_CREATING, false);
+		r = r ?: lv_visit(restore, backup->tree, lv->name);
 	}
 	vg_model_free(backup);
 	return r;

@@ -73,15 +73,13 @@ static bool stays_maximal(const struct vg_lv *lv, const struct opts *opts)
 {
 	const char *extents = opts_value(opts, "extents");
 	const struct mir_snapshot *snapshot = NULL;
-	const struct vg_model *model;
-	struct cm_errmsg ignored;
-	struct mir *mir = NULL;
+	struct mir *mir;
 	bool is_maximal;
 
 	if (!extents || strcasecmp(extents, "+100%ORIGIN") != 0 || opts_has(opts, "size"))
 		return false;
-	model = metadata_model(lv->vg, opts);
-	if (model && !mir_any_from_tree(model->tree, lv->vg, lv->origin, &mir, &ignored))
+	mir = vg_model_mir(metadata_model(lv->vg, opts), lv->origin);
+	if (mir)
 		snapshot = mir_snapshot_find(mir, lv->lv);
 	is_maximal = snapshot && snapshot->store.len_sect >=
 				 snap_full_store_sect(snapshot->chunk_sect, mir->len_sect);

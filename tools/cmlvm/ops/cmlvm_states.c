@@ -63,7 +63,7 @@ int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirr
 	model = metadata_model(lv->vg, opts);
 	if (!model)
 		return STOCK_FAILED;
-	r = mir_any_from_text(model->text, lv->vg, lv->lv, &states->mir, &err);
+	r = mir_any_from_tree(model->tree, lv->vg, lv->lv, &states->mir, &err);
 	if (r && r != -ENOTSUP) {
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;

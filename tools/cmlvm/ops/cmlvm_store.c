@@ -27,20 +27,13 @@
 
 #define TIMEOUT_S 60
 
-static struct mir *mir_read(const struct vg_lv *lv, const char *name, const struct opts *opts)
-{
-	const struct vg_model *model = metadata_model(lv->vg, opts);
-	struct cm_errmsg ignored;
-	struct mir *mir;
-
-	return model && !mir_any_from_tree(model->tree, lv->vg, name, &mir, &ignored) ? mir : NULL;
-}
-
 bool store_find(const struct vg_lv *snapshot, const struct opts *opts, struct vg_lv *store)
 {
-	struct mir *mir = snapshot->is_snapshot && vg_lv_is_ours(snapshot) ?
-			  mir_read(snapshot, snapshot->lv, opts) : NULL;
+	struct mir *mir;
 
+	if (!snapshot->is_snapshot || !vg_lv_is_ours(snapshot))
+		return false;
+	mir = vg_model_mir(metadata_model(snapshot->vg, opts), snapshot->lv);
 	if (!mir)
 		return false;
 	*store = *snapshot;
@@ -66,16 +59,19 @@ bool store_find_mirrored(const struct vg_lv *snapshot, const struct opts *opts, 
 
 bool stores_are_mirrored(const struct vg_lv *lv, const struct opts *opts, struct args *names)
 {
-	struct mir *mir = lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv) ?
-			  mir_read(lv, vg_lv_top(lv), opts) : NULL;
+	const struct lv_node *origin;
 	bool has_any = false;
 
-	for (uint32_t i = 0; mir && i < mir->snapshot_count; i++) {
-		has_any |= mir->snapshot[i].mirror != NULL;
-		if (names && mir->snapshot[i].mirror)
-			args_add(names, mir->snapshot[i].store.lv_name);
+	if (lv->lock != VG_LOCK_DLM || !vg_lv_is_origin_or_snapshot(lv))
+		return false;
+	origin = vg_model_lv(metadata_model(lv->vg, opts), vg_lv_top(lv));
+	for_each_lv_store(store, origin) {
+		if (store->type != &lv_type_mirror)
+			continue;
+		has_any = true;
+		if (names)
+			args_add(names, store->name);
 	}
-	mir_free(mir);
 	return has_any;
 }
 

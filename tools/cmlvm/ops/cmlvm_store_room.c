@@ -46,12 +46,7 @@ bool store_room_fits(const struct vg_lv *lv, const struct opts *opts)
 
 static struct mir *store_read(const struct vg_lv *lv, const struct opts *opts)
 {
-	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
-	struct cm_errmsg ignored;
-	struct mir *mir;
-
-	return model && !mir_any_from_text(model->text, lv->vg, lv->lv, &mir, &ignored) ? mir :
-											  NULL;
+	return vg_model_mir(metadata_model_quietly(lv->vg, opts), lv->lv);
 }
 
 /* For a store that consists of @own. Legs that leave can free extents on a full PV. */

@@ -18,12 +18,10 @@ static bool misleads_lvm(const struct mir *mir)
 
 static bool has_stale_source(const struct vg_lv *lv, const struct opts *opts)
 {
-	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
-	struct cm_errmsg ignored;
-	struct mir *mir = NULL;
+	struct mir *mir = vg_model_mir(metadata_model_quietly(lv->vg, opts), vg_lv_top(lv));
 	bool is_stale;
 
-	if (!model || mir_any_from_tree(model->tree, lv->vg, vg_lv_top(lv), &mir, &ignored))
+	if (!mir)
 		return false;
 	is_stale = misleads_lvm(mir);
 	for (uint32_t i = 0; i < mir->snapshot_count; i++)

@@ -32,7 +32,7 @@ static int probe_metadata(struct lv_check *check, enum lv_state state)
 {
 	const struct vg_lv *lv = check->lv;
 	const struct vg_model *model = metadata_model(lv->vg, check->opts);
-	struct lv_model found;
+	const struct lv_node *found;
 	struct mir *mir;
 	bool holds;
 
@@ -40,9 +40,9 @@ static int probe_metadata(struct lv_check *check, enum lv_state state)
 		return -1;
 	found = vg_model_lv(model, lv->lv);
 	if (state == LV_TAGGED_STALE)
-		return strstr(found.tags, STALE_TAG_LEG) != NULL;
+		return lv_tag_suffix(found, STALE_TAG_LEG) != NULL;
 	if (state == LV_CREATED_NOSYNC)
-		return found.node && mir_src_has_word(found.node, "status", "NOTSYNCED");
+		return found && mir_src_has_word(found->section, "status", "NOTSYNCED");
 	if (mir_any_from_tree(model->tree, lv->vg, vg_lv_top(lv), &mir, &check->detail))
 		return false;
 	holds = state == LV_LOG_TOO_LONG ? log_is_too_long(mir) :
