@@ -7,7 +7,7 @@
 #include "tools/cmlvm/ops/cmlvm_clvmd.c" /* for the request alone */
 #undef reply
 
-#include "tools/cmlvm/commands/cmlvm_lvconvert.c"
+#include "tools/cmlvm/commands/cmlvm_convert.c"
 #include "tools/cmlvm/commands/cmlvm_repair.c"
 
 #include "test/lib/tap.h"

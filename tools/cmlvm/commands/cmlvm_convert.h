@@ -17,9 +17,16 @@ struct convert {
 	struct legs legs;
 	struct plan plan;
 	bool was_inactive; /* on all nodes */
+	bool has_dropped; /* repair_drop_lost() has run */
+	bool is_log_dropped; /* so the command owes the mirror a new one */
 };
 
 /* These carry something out, print what comes of it, and return an exit code. */
+
+/* The whole command, with the wait for the copy. */
+int convert_run(struct convert *c, struct opts *opts);
+/* What can be tried of it while plain LVM still runs the LV. */
+int convert_try(const struct convert *c, struct opts *opts);
 
 /* The new parts that the plan has are made and adopted. */
 int convert_adopt_run(struct convert *c);
@@ -40,8 +47,10 @@ void convert_log_remirror(const struct vg_lv *lv, const struct opts *opts);
 /* lvconvert --repair (cmlvm_repair.c) and --replace (cmlvm_replace.c). */
 int repair_run(struct convert *c);
 int replace_run(struct convert *c);
-/* For ROUTE_REPAIR_IN_STEPS. */
-int repair_in_steps(const struct vg_lv *lv, const struct opts *opts);
+/* Checks that each --replace names a PV of the VG. */
+int replace_check(const struct convert *c);
+/* Has plain LVM remove the lost sub-LVs of an inactive mirror, and reads c->lv again. */
+int repair_drop_lost(struct convert *c, struct opts *opts);
 
 /* ---- what --replace uses of a repair; sets of sub-LVs are masks of mir_sub_at() ---- */
 
@@ -49,6 +58,8 @@ int repair_in_steps(const struct vg_lv *lv, const struct opts *opts);
 int repair_reread(struct convert *c, struct mirror_states *states);
 /* Keeps new sub-LVs off the PVs of @subs, and lets them use their failure domains. */
 void repair_avoid(struct convert *c, const struct mir *mir, uint32_t subs);
+/* Adds the legs and the log that repair_drop_lost() has removed. */
+int repair_restore_dropped(struct convert *c, const struct mirror_states *states);
 /* Replaces all of the lost @subs in one commit, or changes nothing. */
 int repair_replace_lost(struct convert *c, const struct mirror_states *states, uint32_t subs);
 

@@ -3,61 +3,45 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "lib/daemon/paths.h"
-#include "lib/mirror/redundancy.h"
-#include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_domains.h"
-#include "tools/cmlvm/ops/cmlvm_exclusive.h"
-#include "tools/cmlvm/ops/cmlvm_hand_over.h"
-#include "tools/cmlvm/ops/cmlvm_inactive.h"
-#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_plan.h"
-#include "tools/cmlvm/ops/cmlvm_states.h"
-#include "tools/cmlvm/ops/cmlvm_store.h"
-#include "tools/cmlvm/ops/cmlvm_unshared.h"
-#include "tools/cmlvm/ops/lv_check.h"
 
-/* ---- an active LV ---- */
+#define ROUTE(...) (struct convert_route){ .step = { __VA_ARGS__ } }
+#define INACTIVE_ROUTE(...) (struct convert_route){ .step = { __VA_ARGS__ }, .was_inactive = true }
 
-/* A linear LV that several nodes may write becomes a mirror under them. */
-static bool is_live_linear(const struct vg_lv *lv, const struct opts *opts)
+struct planning {
+	const struct convert_request *request;
+	const struct vg_lv *lv;
+	const struct opts *opts;
+	const char *refusal;	/* It overrides the route, which is planned to its end anyway. */
+};
+
+/* ---- what the command asks for ---- */
+
+bool convert_takes_lvs(const struct opts *opts)
 {
-	const char *type = opts_value(opts, "type");
-
-	return lv->is_linear && lv->lock == VG_LOCK_DLM &&
-	       (type ? !strcmp(type, "mirror") : opts_has_any(opts, "mirrors repair")) &&
-	       (vg_lv_is_locked_shared(lv, opts) ||
-		(opts_has_any(opts, "type repair") && exclusive_keeps_new_mirror(lv, opts)));
-}
-
-/* Are the arguments after the first LVs, too? */
-static bool takes_lvs(const struct opts *opts)
-{
-	const char *type = opts_value(opts, "type");
-
 	return opts_has_any(opts, "merge mergemirrors mergesnapshot mergethin snapshot") ||
-	       (type && !strcmp(type, "snapshot"));
+	       opts_is(opts, "type", "snapshot");
 }
 
-static bool find_live(const struct opts *opts, struct vg_lv *lv)
+static bool asks_for_legs(const struct opts *opts)
 {
-	for (size_t i = 0; i < opts->positional_count; i++)
-		if (change_find(opts, i, lv) && change_is_live(lv))
-			return true;
-	return false;
+	return strtol(opts_value(opts, "mirrors") ?: "0", NULL, 10) > 0;
 }
 
-/* Only the legs or the log change, so whoever uses the LV notices nothing. */
+static bool asks_for_mirror(const struct opts *opts)
+{
+	return opts_is(opts, "type", "mirror");
+}
+
+/* Tells whether only the legs or the log change, so that the users of the LV notice nothing. */
 static bool keeps_data(const struct opts *opts)
 {
-	return !takes_lvs(opts) && !opts_has(opts, "splitsnapshot") && !plan_needs_plain(opts);
+	return !convert_takes_lvs(opts) && !plan_needs_plain(opts);
 }
 
-/* A RAID level keeps the data, too. Pools overwrite it, and caches take other LVs. */
-static bool may_forward(const struct opts *opts)
+/* A RAID level keeps the data too. Pools overwrite it, and caches take other LVs. */
+static bool may_run_elsewhere(const struct opts *opts)
 {
 	const char *type = opts_value(opts, "type") ?: "";
 	struct opts rest;
@@ -71,224 +55,283 @@ static bool may_forward(const struct opts *opts)
 	return is_safe;
 }
 
-static bool mirrors_plain_snapshot(const struct vg_lv *lv, const struct opts *opts)
-{
-	return lv->is_snapshot && keeps_data(opts) && !access(MODULE_DIR, F_OK) &&
-	       strtol(opts_value(opts, "mirrors") ?: "0", NULL, 10) > 0 &&
-	       exclusive_can_take_origin(lv, opts);
-}
-
-static bool changes_store(struct vg_lv *lv, const struct opts *opts)
-{
-	if (!keeps_data(opts))
-		return false;
-	return opts_has_any(opts, "mirrors repair type") ? store_find(lv, opts, lv) :
-	       store_find_mirrored(lv, opts, lv);
-}
-
-/*
- * Under a mirror policy, -m means a clustered mirror also for an LV that plain LVM runs or would
- * convert. So does --type mirror for a linear origin.
- */
-static bool asks_for_clustered_mirror(const struct vg_lv *lv, const struct opts *opts)
-{
-	const char *type = opts_value(opts, "type"), *mirrors = opts_value(opts, "mirrors");
-
-	if (!mirrors || strtol(mirrors, NULL, 10) < 1 || (type && strcmp(type, "mirror") != 0) ||
-	    opts_has(opts, "test") || lv->is_snapshot || !(lv->is_linear || lv->is_mirror) ||
-	    plan_needs_plain(opts))
-		return false;
-	return lv->policy.mirrors ||
-	       (type && lv->lock == VG_LOCK_DLM && lv->is_cow_origin && !lv->is_mirror &&
-		join_is_allowed(opts) && clvmd_is_running());
-}
-
-/* ROUTE_NONE if clvmd is not to change it while it stays active. */
-static enum convert_route live_route(const struct vg_lv *lv, struct opts *opts)
-{
-	if (change_is_live(lv) || is_live_linear(lv, opts))
-		return ROUTE_LIVE;
-	if (!asks_for_clustered_mirror(lv, opts))
-		return ROUTE_NONE;
-	opts_set(opts, "type", "mirror");
-	if (!lv->is_mirror && !lv->is_cow_origin)
-		return is_live_linear(lv, opts) ? ROUTE_LIVE : ROUTE_NONE;
-	return lv->is_active_here && !hand_over_is_requested() ? ROUTE_TAKE_OVER : ROUTE_NONE;
-}
-
-/* ---- an LV that clvmd runs on no node ---- */
-
 static bool changes_shape(const struct opts *opts)
 {
 	if (opts_has(opts, "type"))
-		return opts_is(opts, "type", "mirror") || opts_is(opts, "type", "linear");
+		return opts_is(opts, "type", "mirror linear");
 	return opts_has_any(opts, "mirrors mirrorlog corelog splitmirrors");
 }
 
-/* The way back to a single log or a linear LV needs no cmirror daemon. */
-static bool chooses_copies(const struct opts *opts)
+static bool needs_log_copies(const struct opts *opts)
+{
+	return changes_shape(opts) && opts_is(opts, "mirrorlog", "mirrored");
+}
+
+/* The way back to a single log or a linear LV does not, so it works without clvmd. */
+static bool chooses_log_copies(const struct opts *opts)
 {
 	if (opts_is(opts, "mirrors", "0") || opts_is(opts, "type", "linear"))
 		return false;
 	return opts_has_any(opts, "mirrors splitmirrors") || opts->positional_count > 1;
 }
 
-static enum convert_route mirror_route(const struct vg_lv *lv, const struct mirror_states *states,
-				       const struct opts *opts)
-{
-	struct lv_check check = { .lv = lv, .opts = opts, .states = states };
-	const struct leg_view *view = &states->view;
-	struct cm_errmsg err;
-
-	if (!states->mir)
-		return ROUTE_PLAIN;
-	if (opts_has(opts, "repair")) /* clvmd cannot activate it without a log */
-		return (!leg_view_down(view) || leg_view_lacks_log(view)) &&
-		       states_allow_stock_repair(states) ? ROUTE_PLAIN : ROUTE_INACTIVE;
-	if (changes_shape(opts) && states->mir->log_count > 1 && chooses_copies(opts))
-		return ROUTE_INACTIVE;
-	if (changes_shape(opts) && !states_allow_stock(states, &err))
-		return ROUTE_INACTIVE;
-	return lv_check_refuses(&check, DO_CHANGE_TYPE_PLAIN) ? ROUTE_REFUSED : ROUTE_PLAIN;
-}
-
-/* Stock LVM knows no failure domains. */
-static bool allocates_in_domains(const struct vg_lv *lv, const struct opts *opts)
-{
-	const char *mirrors = opts_value(opts, "mirrors");
-	bool may_add_leg = opts_is(opts, "type", "mirror");
-
-	if (lv->is_mirror)
-		may_add_leg = (mirrors && changes_shape(opts) && strtol(mirrors, NULL, 10) > 0) ||
-			      (opts_has(opts, "repair") && !opts_has(opts, "force"));
-	return may_add_leg && (!domains_load(lv->vg, opts) || domains_load(lv->vg, opts)->count ||
-			       (domains_arrays() && clvmd_is_running() && join_is_allowed(opts)));
-}
-
-/* Stock LVM has no --replace for mirrors, and its repair gives no mirrored log. */
-static bool replaces_legs(const struct vg_lv *lv, const struct opts *opts)
-{
-	struct mirror_states states;
-	bool has_work;
-
-	if (lv->lock != VG_LOCK_DLM || lv->is_active_here || lv->is_snapshot ||
-	    !(lv->is_mirror || lv->is_linear))
-		return false;
-	if (opts_has(opts, "replace"))
-		return lv->is_mirror;
-	if (!opts_has(opts, "repair") || !join_is_allowed(opts) || !clvmd_is_running() ||
-	    states_read_any(lv, opts, &states) != STOCK_OK || !states.mir)
-		return false;
-	if (leg_subs_missing(states.mir) || leg_view_down(&states.view))
-		has_work = states.view.states.gen && !leg_view_lacks_log(&states.view);
-	else
-		has_work = redundancy_of(states.mir).legs < redundancy_of(states.mir).legs_wanted;
-	mir_free(states.mir);
-	return has_work;
-}
-
-static bool repairs_lost_log(const struct vg_lv *lv, const struct opts *opts)
-{
-	struct mirror_states states = { 0 };
-	bool is_lost = opts_has(opts, "repair") && !opts_has(opts, "test") &&
-		       states_read(lv, opts, &states) == STOCK_OK && states.mir &&
-		       leg_subs_missing(states.mir) &&
-		       (!states.mir->has_log || leg_view_lacks_log(&states.view)) &&
-		       states_allow_stock_repair(&states);
-
-	mir_free(states.mir);
-	return is_lost;
-}
-
-static bool may_unmirror(const struct opts *opts)
+static bool may_remove_legs(const struct opts *opts)
 {
 	return opts_has_any(opts, "repair splitmirrors") ||
-	       strcmp(opts_value(opts, "type") ?: "mirror", "mirror") != 0 ||
-	       strtol(opts_value(opts, "mirrors") ?: "1", NULL, 10) <= 0;
+	       (opts_has(opts, "type") && !asks_for_mirror(opts)) ||
+	       (opts_has(opts, "mirrors") && !asks_for_legs(opts));
 }
 
-static enum convert_route inactive_route(const struct vg_lv *lv, const struct opts *opts)
+/* With --force, a repair only removes what is lost. */
+static bool repairs_fully(const struct opts *opts)
 {
-	bool needs_copies = log_copies_asked(opts) == LOG_COPIES_NEEDED && changes_shape(opts);
-	struct mirror_states states;
-	enum convert_route route;
+	return opts_has(opts, "repair") && !opts_has(opts, "force");
+}
 
-	if (lv_refuses(lv, opts, DO_CONVERT_PLAIN))
-		return ROUTE_REFUSED;
-	if (lv->is_snapshot)
-		return ROUTE_PLAIN;
-	if (lv->policy.mirrors && !lv->is_active_here && opts_is(opts, "type", "mirror") &&
-	    (lv->is_cow_origin || (lv->is_linear && !lv->has_snapshots)))
-		return ROUTE_INACTIVE;
-	if (lv->is_cow_origin && !lv->is_mirror && vg_lv_is_ours(lv) && !lv->is_active_here &&
-	    opts_is(opts, "type", "mirror") && join_is_allowed(opts) && clvmd_is_running())
-		return ROUTE_INACTIVE;
-	if (lv->lock != VG_LOCK_DLM || lv->has_snapshots || !(lv->is_mirror || lv->is_linear))
-		return ROUTE_PLAIN;
-	if (needs_copies && lv_refuses(lv, opts, DO_MIRROR_LOG))
-		return ROUTE_REFUSED;
-	if (lv->is_active_here)
-		return ROUTE_PLAIN;
-	if (allocates_in_domains(lv, opts))
-		return repairs_lost_log(lv, opts) ? ROUTE_REPAIR_IN_STEPS : ROUTE_INACTIVE;
-	/* Without --type, LVM makes it a raid1 LV. A new disk log needs room for all nodes. */
-	if (needs_copies || ((lv->is_linear ? opts_is(opts, "type", "mirror") :
-			      lv->is_core_log && opts_is(opts, "mirrorlog", "disk")) &&
-			     join_is_allowed(opts) && clvmd_is_running()))
-		return ROUTE_INACTIVE;
-	if (states_read(lv, opts, &states) != STOCK_OK)
-		return ROUTE_REFUSED;
-	route = mirror_route(lv, &states, opts);
-	mir_free(states.mir);
-	return route;
+/* ---- what the LV is ---- */
+
+/* Tells whether it is a mirror in a shared VG, or could become one. A snapshot is not. */
+static bool has_legs(const struct vg_lv *lv)
+{
+	return lv->lock == VG_LOCK_DLM && !lv->is_snapshot && (lv->is_mirror || lv->is_linear);
+}
+
+void convert_type_complete(const struct vg_lv *lv, const char *default_type, struct opts *opts)
+{
+	if (has_legs(lv) && asks_for_legs(opts) && !opts_has(opts, "type") && keeps_data(opts) &&
+	    (lv->policy.mirrors || (lv->is_linear && !strcmp(default_type, "mirror"))))
+		opts_set(opts, "type", "mirror");
+}
+
+/* Probes nothing more once the command is refused. */
+static bool is(struct planning *p, enum lv_state state)
+{
+	int holds = p->refusal ? 0 : p->request->probe(p->request->ctx, state);
+
+	if (holds < 0)
+		p->refusal = "";
+	return holds > 0;
+}
+
+static void rules_apply(struct planning *p, enum lv_action action)
+{
+	if (!p->refusal)
+		p->refusal = lv_rules_refusal(action, p->request->probe, p->request->ctx);
+}
+
+/* Tells whether this command can have clvmd activate the LV. */
+static bool can_use_clvmd(struct planning *p)
+{
+	return is(p, LV_MAY_JOIN) && is(p, LV_CLVMD_HERE);
+}
+
+/* Tells whether clvmd is to run what this command leaves active here. */
+static bool clvmd_is_owner(struct planning *p)
+{
+	return p->lv->lock == VG_LOCK_DLM && !opts_has_any(p->opts, "nolocking lockopt") &&
+	       !is(p, LV_PLAIN_REQUESTED) && is(p, LV_CLVMD_HERE);
+}
+
+/* ---- an LV that is active ---- */
+
+static bool changes_store(struct planning *p)
+{
+	return is(p, LV_OURS) &&
+	       (opts_has_any(p->opts, "mirrors repair type") || is(p, LV_STORE_MIRRORED));
+}
+
+/* Plain LVM cannot mirror a snapshot that it runs. */
+static bool store_needs_take_over(struct planning *p)
+{
+	return p->lv->was_plain && asks_for_legs(p->opts) && is(p, LV_MODULE_HERE) &&
+	       clvmd_is_owner(p) && can_use_clvmd(p);
+}
+
+/* Tells whether a linear LV that plain LVM has activated becomes a mirror under its users. */
+static bool mirrors_active_linear(struct planning *p)
+{
+	const struct vg_lv *lv = p->lv;
+	const struct opts *opts = p->opts;
+
+	if (!lv->is_linear || lv->lock != VG_LOCK_DLM || convert_takes_lvs(opts))
+		return false;
+	if (opts_has(opts, "type") && !asks_for_mirror(opts))
+		return false;
+	if (opts_has_any(opts, "type mirrors repair") && is(p, LV_LOCKED_SHARED))
+		return true;
+	return opts_has_any(opts, "type repair") && lv->is_active_here && !lv->is_snapshot &&
+	       !lv->has_snapshots && clvmd_is_owner(p);
+}
+
+/* A mirror that was handed to plain LVM stays there, unless a policy wants its new legs placed. */
+static bool needs_take_over(struct planning *p)
+{
+	const struct vg_lv *lv = p->lv;
+
+	if (!has_legs(lv) || !lv->is_active_here || !(lv->is_mirror || lv->is_cow_origin))
+		return false;
+	if (!asks_for_mirror(p->opts) || !asks_for_legs(p->opts) || !keeps_data(p->opts) ||
+	    opts_has(p->opts, "test") || p->request->is_declined || is(p, LV_PLAIN_REQUESTED))
+		return false;
+	return lv->policy.mirrors || (lv->is_linear && can_use_clvmd(p));
+}
+
+/* ---- an LV that is inactive ---- */
+
+/* Plain LVM knows neither failure domains nor arrays. */
+static bool places_legs(struct planning *p)
+{
+	const struct opts *opts = p->opts;
+	bool may_add_leg = asks_for_mirror(opts);
+
+	if (p->lv->is_mirror)
+		may_add_leg = (asks_for_legs(opts) && changes_shape(opts)) || repairs_fully(opts);
+	return may_add_leg && (is(p, LV_VG_DOMAINS) || (is(p, LV_VG_ARRAYS) && can_use_clvmd(p)));
+}
+
+/* clvmd cannot activate a mirror without its log, and plain LVM cannot place the new parts. */
+static bool needs_drop(struct planning *p)
+{
+	const struct vg_lv *lv = p->lv;
+	bool is_repair = repairs_fully(p->opts);
+
+	if (!lv->is_mirror || lv->has_snapshots || opts_has(p->opts, "test") ||
+	    !(is_repair || opts_has(p->opts, "replace")))
+		return false;
+	if (!is(p, LV_PART_MISSING) || !is(p, LV_PLAIN_CAN_REPAIR))
+		return false;
+	if (is(p, LV_LOG_LOST))
+		return can_use_clvmd(p) || places_legs(p);
+	/* A core log without leg states does not start either. */
+	return is_repair && lv->is_core_log && !(is(p, LV_HAS_LEG_STATES) && can_use_clvmd(p)) &&
+	       places_legs(p);
+}
+
+/* Plain LVM has no --replace for mirrors, and its repair gives no mirrored log. */
+static bool replaces_legs(struct planning *p)
+{
+	if (opts_has(p->opts, "replace"))
+		return p->lv->is_mirror;
+	if (!opts_has(p->opts, "repair") || !can_use_clvmd(p))
+		return false;
+	if (is(p, LV_PART_MISSING) || is(p, LV_LEG_DOWN))
+		return is(p, LV_HAS_LEG_STATES) && !is(p, LV_LOG_LOST);
+	return is(p, LV_LACKS_LEGS);
+}
+
+/* Only an activation consults the other nodes' witnesses, and recovers the log after a crash. */
+static bool prefers_join(struct planning *p)
+{
+	return p->lv->is_mirror && !p->request->is_declined &&
+	       changes_shape(p->opts) != opts_has(p->opts, "regionsize") &&
+	       !plan_needs_plain(p->opts);
+}
+
+/* Plain LVM would give it a single log, which is too small for a cluster. */
+static bool gets_new_log(struct planning *p)
+{
+	const struct vg_lv *lv = p->lv;
+	bool is_bare = !lv->has_snapshots;
+
+	if (asks_for_mirror(p->opts) && (lv->is_cow_origin || (is_bare && lv->is_linear)))
+		return lv->policy.mirrors || (lv->is_linear && can_use_clvmd(p));
+	return is_bare && lv->is_mirror && lv->is_core_log &&
+	       opts_is(p->opts, "mirrorlog", "disk") && can_use_clvmd(p);
+}
+
+/* Plain LVM would trust a stale leg, or free a log copy that must stay. */
+static bool has_state_unknown_to_lvm(struct planning *p)
+{
+	if (opts_has(p->opts, "repair"))
+		return (is(p, LV_LEG_DOWN) && !is(p, LV_LOG_LOST)) || !is(p, LV_PLAIN_CAN_REPAIR);
+	return changes_shape(p->opts) &&
+	       ((chooses_log_copies(p->opts) && is(p, LV_LOG_COPIES)) || is(p, LV_DEGRADED));
+}
+
+static bool needs_clvmd(struct planning *p)
+{
+	if (gets_new_log(p))
+		return true;
+	if (p->lv->has_snapshots)
+		return false;
+	return places_legs(p) || needs_log_copies(p->opts) ||
+	       (p->lv->is_mirror && has_state_unknown_to_lvm(p));
 }
 
 /* ---- the decision ---- */
 
-static enum convert_route not_live_route(const struct vg_lv *lv, const struct opts *opts,
-					 enum convert_route failed)
+/* Tells whether plain LVM may make a mirror of an LV of another type, or uncover one. */
+static bool may_yield_mirror(struct planning *p)
 {
-	enum convert_route route;
+	const struct vg_lv *lv = p->lv;
 
-	if (failed < ROUTE_JOIN) {
-		if (lv_refuses(lv, opts, DO_CONVERT) || unshared_refuses(lv, opts) ||
-		    (takes_lvs(opts) && inactive_origin_refuses(opts)))
-			return ROUTE_REFUSED;
-		if (!*lv->lv)
-			return ROUTE_PLAIN;
-		if (replaces_legs(lv, opts))
-			return ROUTE_INACTIVE;
-		if (changes_shape(opts) != opts_has(opts, "regionsize") && !plan_needs_plain(opts))
-			return ROUTE_JOIN;
-	}
-	route = inactive_route(lv, opts);
-	if (route == ROUTE_PLAIN && vg_lv_is_ours(lv) && may_unmirror(opts) &&
-	    lv_refuses(lv, opts, DO_UNMIRROR_PLAIN))
-		return ROUTE_REFUSED;
-	return route;
+	if (lv->is_mirror || lv->is_linear || opts_has(p->opts, "test") || !clvmd_is_owner(p))
+		return false;
+	return asks_for_mirror(p->opts) || is(p, LV_COVERS_MIRROR);
 }
 
-enum convert_route convert_route(struct vg_lv *lv, struct opts *opts, enum convert_route failed)
+static struct convert_route plain_route(struct planning *p)
 {
-	enum convert_route route = ROUTE_NONE;
+	const struct vg_lv *lv = p->lv;
 
-	if (failed < ROUTE_OTHER_NODE) {
-		if (hand_over_is_needed(opts, lv))
-			return ROUTE_HAND_OVER;
-		if (takes_lvs(opts) && find_live(opts, lv))
-			return lv_refuses(lv, opts, DO_CONVERT_LIVE) ? ROUTE_REFUSED : ROUTE_LIVE;
-		if (!takes_lvs(opts) && opts->positional_count && change_find(opts, 0, lv) &&
-		    may_forward(opts))
-			return ROUTE_OTHER_NODE;
+	if (has_legs(lv) && !lv->has_snapshots) {
+		if (needs_log_copies(p->opts))
+			rules_apply(p, DO_MIRROR_LOG);
+		if (!lv->is_active_here && !opts_has(p->opts, "repair"))
+			rules_apply(p, DO_CHANGE_TYPE_PLAIN);
 	}
-	if (failed < ROUTE_TAKE_ORIGIN && mirrors_plain_snapshot(lv, opts))
-		return ROUTE_TAKE_ORIGIN;
-	if (failed < ROUTE_TAKE_OVER && *lv->lv) {
-		if (changes_store(lv, opts))
-			return ROUTE_STORE;
-		route = takes_lvs(opts) ? ROUTE_NONE : live_route(lv, opts);
+	if (may_remove_legs(p->opts) && is(p, LV_OURS))
+		rules_apply(p, DO_UNMIRROR_PLAIN);
+	return ROUTE(may_yield_mirror(p) ? STEP_PASS_AND_TAKE : STEP_PASS);
+}
+
+/* Plans for an LV that clvmd runs on no node, and that is not to be taken over. */
+static struct convert_route idle_route(struct planning *p)
+{
+	bool is_inactive = has_legs(p->lv) && !p->lv->is_active_here;
+
+	rules_apply(p, DO_CONVERT);
+	if (is_inactive && needs_drop(p))
+		return INACTIVE_ROUTE(STEP_DROP_LOST, STEP_RUN_HERE);
+	if (is_inactive && replaces_legs(p))
+		return INACTIVE_ROUTE(STEP_RUN_HERE);
+	if (is_inactive && prefers_join(p))
+		return INACTIVE_ROUTE(STEP_JOIN, STEP_RUN_HERE);
+	rules_apply(p, DO_CONVERT_PLAIN);
+	if (is_inactive && needs_clvmd(p))
+		return INACTIVE_ROUTE(STEP_RUN_HERE);
+	return plain_route(p);
+}
+
+static struct convert_route route_find(struct planning *p)
+{
+	const struct vg_lv *lv = p->lv;
+	const struct opts *opts = p->opts;
+
+	if (plan_needs_plain(opts) && !opts_has_any(opts, "merge mergesnapshot") &&
+	    !lv->is_snapshot && is(p, LV_EXCLUSIVE_HERE))
+		return ROUTE(STEP_HAND_OVER);
+	if (!p->request->is_declined && may_run_elsewhere(opts) && is(p, LV_OWNED_ELSEWHERE))
+		return ROUTE(STEP_RUN_ON_OWNER);
+	if (lv->is_snapshot && keeps_data(opts) && !p->request->is_declined) {
+		if (store_needs_take_over(p))
+			return ROUTE(STEP_TAKE_OVER, STEP_OPEN_STORE, STEP_RUN_HERE);
+		if (changes_store(p))
+			return ROUTE(STEP_OPEN_STORE, STEP_RUN_HERE);
 	}
-	if (route == ROUTE_LIVE && lv_refuses(lv, opts, DO_CONVERT_LIVE))
-		return ROUTE_REFUSED;
-	return route ?: not_live_route(lv, opts, failed);
+	if (is(p, LV_LIVE) || mirrors_active_linear(p)) {
+		rules_apply(p, DO_CONVERT_LIVE);
+		return ROUTE(STEP_RUN_HERE);
+	}
+	if (needs_take_over(p))
+		return ROUTE(STEP_TAKE_OVER, STEP_RUN_HERE);
+	return idle_route(p);
+}
+
+struct convert_route convert_route_plan(const struct convert_request *request)
+{
+	struct planning p = { request, request->lv, request->opts, NULL };
+	struct convert_route route = route_find(&p);
+
+	return p.refusal ? (struct convert_route){ .refusal = p.refusal } : route;
 }

@@ -10,7 +10,6 @@
 #include "lib/mirror/redundancy.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
-#include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_convert.h"
@@ -200,19 +199,30 @@ int repair_replace_lost(struct convert *c, const struct mirror_states *states, u
 	return lost_replace(c, &r);
 }
 
-/* ---- legs that an earlier commit has removed ---- */
+/* ---- what an earlier commit has removed ---- */
 
-static int legs_restore(struct convert *c, unsigned int wanted)
+static int legs_restore(struct convert *c, unsigned int wanted, bool with_log)
 {
 	int code = STOCK_FAILED;
 
-	c->plan.brings_new_log = !c->lv.is_mirror;
+	c->plan.brings_new_log = with_log || !c->lv.is_mirror;
 	c->plan.log_copies = c->legs.log_copy.count ? LOG_COPIES_NONE : LOG_COPIES_WANTED;
 	(void)log_copies_check(&c->plan.log_copies, c->opts);
 	for (c->plan.new_leg_count = wanted - c->legs.leg_count;
 	     code == STOCK_FAILED && c->plan.new_leg_count; c->plan.new_leg_count--)
 		code = c->lv.is_mirror ? convert_adopt_run(c) : convert_linear_run(c);
+	/* If no further leg fits, the log still may. */
+	if (code == STOCK_FAILED && with_log && c->lv.is_mirror)
+		code = convert_adopt_run(c);
 	return code;
+}
+
+int repair_restore_dropped(struct convert *c, const struct mirror_states *states)
+{
+	struct repair r = repair_of(states, 0);
+
+	c->plan.copies = true;
+	return legs_restore(c, r.wanted, true);
 }
 
 static void result_print(const struct convert *c, const struct repair *r)
@@ -281,6 +291,7 @@ static int repair(struct convert *c, struct mirror_states *states)
 					    leg_subs(states->mir, failed));
 	struct lv_check check = { .lv = &c->lv, .opts = c->opts, .states = states };
 	bool lacks_slots = states->mir->leg_count + r.wanted - r.kept > MIR_LEGS_MAX;
+	bool owes_log;
 	int code;
 
 	if (r.wanted == 1 && !c->lv.is_mirror) {
@@ -290,13 +301,16 @@ static int repair(struct convert *c, struct mirror_states *states)
 	}
 	if (!r.lost && lv_check_refuses(&check, DO_REPAIR_UNDAMAGED))
 		return STOCK_FAILED;
+	r.is_log_lost |= c->is_log_dropped;
 	repair_ask(c->opts, &r);
-	if (!r.lost && (r.kept == r.wanted || !r.replaces_legs))
-		return whole_say(c);
-	code = r.lost ? lost_replace(c, &r) : legs_restore(c, r.wanted);
+	owes_log = c->is_log_dropped && r.replaces_log;
+	if (!r.lost && !owes_log && (r.kept == r.wanted || !r.replaces_legs))
+		return c->has_dropped ? STOCK_OK : whole_say(c);
+	code = r.lost ? lost_replace(c, &r) :
+			legs_restore(c, r.replaces_legs ? r.wanted : r.kept, owes_log);
 	if (code != STOCK_OK || opts_has(c->opts, "test") || repair_reread(c, states) != STOCK_OK)
 		return code;
-	if (lacks_slots && r.replaces_legs && legs_restore(c, r.wanted) == STOCK_OK)
+	if (lacks_slots && r.replaces_legs && legs_restore(c, r.wanted, false) == STOCK_OK)
 		(void)repair_reread(c, states);
 	c->plan.copies = c->legs.leg_count > r.kept;
 	result_print(c, &r);
@@ -311,36 +325,38 @@ int repair_run(struct convert *c)
 	if (code == STOCK_OK)
 		code = repair(c, &states);
 	mir_free(states.mir);
+	if (code == STOCK_OK || !c->has_dropped)
+		return code;
+	/* As in LVM, a repair has succeeded once the LV can be activated. */
+	fprintf(stderr, "  WARNING: %s/%s is usable, but has lost a leg or its log.\n", c->lv.vg,
+		c->lv.lv);
+	return STOCK_OK;
+}
+
+/* The next step learns from the tag how many legs there were, even after a crash. */
+static int lost_legs_tag(const struct convert *c)
+{
+	struct mir *mir = vg_model_mir(metadata_model(c->lv.vg, c->opts), c->lv.lv);
+	int code = mir ? STOCK_OK : STOCK_FAILED;
+	char tag[64];
+
+	if (mir && (leg_subs_missing(mir) & mir_real_legs(mir))) {
+		(void)snprintf(tag, sizeof(tag), "--addtag=" REDUNDANCY_TAG "%u", mir->leg_count);
+		code = act_stock("lvchange", tag, &c->lv, c->opts);
+	}
+	mir_free(mir);
 	return code;
 }
 
-/* clvmd cannot activate a mirror without its log, and plain LVM knows no failure domains. */
-int repair_in_steps(const struct vg_lv *lv, const struct opts *opts)
+/* A command that is going to be refused must not remove anything. */
+int repair_drop_lost(struct convert *c, struct opts *opts)
 {
-	const struct vg_model *model = metadata_model(lv->vg, opts);
-	struct args words = ARGS_EMPTY;
-	struct cm_errmsg ignored;
-	struct mir *mir = NULL;
-	char tag[64];
-	int code;
+	int code = convert_try(c, opts) ?: replace_check(c) ?: lost_legs_tag(c) ?:
+		   act_self(c->lv.vg, c->lv.lv, opts, "lvconvert", "--repair", "--force");
 
-	if (!model || resolve_unknown_pv(model, opts) ||
-	    mir_from_text(model->text, lv->vg, lv->lv, &mir, &ignored))
-		return stock_exec(opts->argv);	/* which refuses it */
-	/* The second step learns from this how many legs there were, even after a crash. */
-	(void)snprintf(tag, sizeof(tag), "--addtag=" REDUNDANCY_TAG "%u", mir->leg_count);
-	mir_free(mir);
-	code = act_stock("lvchange", tag, lv, opts) ?:
-	       act_self(lv->vg, lv->lv, opts, "lvconvert", "--repair", "--force");
 	if (code != STOCK_OK)
 		return code;
-	args_add(&words, "lvconvert");
-	opts_emit_without(opts, "", &words);
-	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	opts_emit_positional(opts, 1, &words);
-	if (spawn_wait(CMLVM_PATH, &words) != STOCK_OK)
-		(void)fprintf(stderr, "  WARNING: %s/%s is usable, but has lost a leg.\n", lv->vg,
-			      lv->lv);
-	args_free(&words);
-	return STOCK_OK;
+	c->has_dropped = true;
+	c->is_log_dropped = !c->lv.is_core_log;
+	return change_find(opts, 0, &c->lv) ? STOCK_OK : STOCK_FAILED;
 }

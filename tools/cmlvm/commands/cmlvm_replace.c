@@ -190,6 +190,13 @@ static int space_check(struct replace *r)
 	return code;
 }
 
+static int dropped_restore(struct replace *r)
+{
+	if (!r->convert->has_dropped)
+		return STOCK_OK;
+	return step_end(r, repair_restore_dropped(r->convert, &r->states));
+}
+
 /* The old legs may be damaged, so they must not be the source for the new ones. */
 static int source_choose(struct replace *r)
 {
@@ -290,11 +297,11 @@ static int legs_finish(struct replace *r)
 static int replace(struct replace *r)
 {
 	static int (*const steps[])(struct replace *) = {
-		source_choose, lost_replace, log_replace, source_choose, legs_add, legs_finish,
-		tags_remove,
+		dropped_restore, source_choose, lost_replace, log_replace, source_choose, legs_add,
+		legs_finish, tags_remove,
 	};
 	const struct vg_lv *lv = &r->convert->lv;
-	bool had_work = old_subs(r);
+	bool had_work = old_subs(r) || r->convert->has_dropped;
 	int code = STOCK_OK;
 
 	if (r->states.mir->move || r->states.mir->leg_count + needed_count(r) > MIR_LEGS_MAX) {
@@ -312,6 +319,17 @@ static int replace(struct replace *r)
 		     old_subs(r) ? "keeps its old leg until you repeat this command" :
 				   "no longer uses the replaced devices");
 	return STOCK_OK;
+}
+
+int replace_check(const struct convert *c)
+{
+	struct convert trial = { .opts = c->opts, .lv = c->lv };
+	struct replace r = { .convert = &trial };
+	int code = old_pvs_find(&r);
+
+	args_free(&r.old_pv);
+	legs_free(&trial.legs);
+	return code;
 }
 
 int replace_run(struct convert *c)

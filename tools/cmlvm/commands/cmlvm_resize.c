@@ -262,7 +262,7 @@ int cmd_resize(struct opts *opts)
 		return STOCK_FAILED;
 	if (lv.is_cow_origin && !may_shrink(opts->argv[0], opts) &&
 	    strcmp(opts->argv[0], "lvreduce") != 0 && exclusive_can_take_origin(&lv, opts))
-		exclusive_take_origin(&lv, opts);
+		(void)exclusive_take_origin(&lv, opts);
 	code = dispatch(opts->argv, opts, &lv);
 	if (code == STOCK_FAILED && !interrupts_seen() &&
 	    policy_has_mirrored_snapshots(&lv, opts) &&

@@ -71,13 +71,6 @@ bool exclusive_needs_clvmd(const struct vg_lv *lv, const struct opts *opts)
 	return false;
 }
 
-bool exclusive_keeps_new_mirror(const struct vg_lv *lv, const struct opts *opts)
-{
-	return lv->is_active_here && !lv->is_snapshot && !lv->has_snapshots &&
-	       !opts_has_any(opts, "nolocking lockopt") && !hand_over_is_requested() &&
-	       clvmd_is_running();
-}
-
 int exclusive_take_over(const struct vg_lv *lv)
 {
 	return clvmd_request("activate", lv->vg, lv->lv, " scope=local own=take-over");
@@ -90,13 +83,15 @@ bool exclusive_can_take_origin(const struct vg_lv *lv, const struct opts *opts)
 	       !precheck_dm_disabled_by(opts) && clvmd_is_running();
 }
 
-void exclusive_take_origin(struct vg_lv *lv, const struct opts *opts)
+bool exclusive_take_origin(struct vg_lv *lv, const struct opts *opts)
 {
 	struct origin origin;
 
-	if (origin_read(lv, opts, &origin) == STOCK_OK && origin.lv.is_cow_origin &&
-	    !exclusive_take_over(&origin.lv))
-		lv->was_plain = false;
+	if (origin_read(lv, opts, &origin) != STOCK_OK || !origin.lv.is_cow_origin ||
+	    exclusive_take_over(&origin.lv))
+		return false;
+	lv->was_plain = false;
+	return true;
 }
 
 int exclusive_activate(const struct vg_lv *lv, enum clvmd_scope scope, const struct opts *opts)

@@ -9,8 +9,6 @@
 bool exclusive_protects_snapshots(const struct vg_lv *lv, const struct opts *opts);
 /* Is -aey of @lv for clvmd? If not, see cmlvm_hand_over.h. */
 bool exclusive_needs_clvmd(const struct vg_lv *lv, const struct opts *opts);
-/* Is clvmd to run the mirror that this linear LV, which is not shared, becomes? */
-bool exclusive_keeps_new_mirror(const struct vg_lv *lv, const struct opts *opts);
 
 /* These return 0, or a negative errno after a message. CLVMD_ALL deactivates the other nodes. */
 int exclusive_activate(const struct vg_lv *lv, enum clvmd_scope scope,
@@ -22,7 +20,7 @@ int exclusive_take_over(const struct vg_lv *lv) CM_MUST_CHECK;
 
 /* For what plain LVM refuses while it runs an origin. @lv is that origin, or a snapshot of it. */
 bool exclusive_can_take_origin(const struct vg_lv *lv, const struct opts *opts);
-/* Updates @lv; or prints why plain LVM keeps it. */
-void exclusive_take_origin(struct vg_lv *lv, const struct opts *opts);
+/* Updates @lv, or returns false after printing why plain LVM keeps it. */
+bool exclusive_take_origin(struct vg_lv *lv, const struct opts *opts);
 
 #endif

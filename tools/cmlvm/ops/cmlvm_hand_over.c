@@ -10,7 +10,6 @@
 #include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
-#include "tools/cmlvm/ops/cmlvm_plan.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
@@ -122,18 +121,6 @@ int hand_over_activate(const struct vg_lv *lv, enum clvmd_scope scope, const cha
 
 /* ---- conversions ---- */
 
-/* lvcreate puts a cache on the LV that it names. */
-static bool changes_type(const char *command, const struct opts *opts)
-{
-	const char *type = opts_value(opts, "type");
-
-	if (!opts->positional_count || opts_has_any(opts, "merge mergesnapshot"))
-		return false;
-	if (!strcmp(command, "lvconvert"))
-		return plan_needs_plain(opts);
-	return opts_has(opts, "cache") || (type && strstr(type, "cache"));
-}
-
 static bool has_asked;
 
 /* LVM prints its questions itself, but not the warnings that belong to them. */
@@ -194,21 +181,41 @@ static void stores_remirror(const struct vg_lv *lv, const struct mir *before,
 	args_free(&mirrored);
 }
 
+/* Reads @lv again after a command of plain LVM. Returns false if it is gone. */
+static bool take_back(struct vg_lv *lv, bool must_be_active, const struct opts *opts)
+{
+	char name[2 * VG_NAME_MAX];
+
+	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
+	if (!change_find_name(opts, name, lv))
+		return false;
+	if (lv->is_mirror && (lv->is_active_here || must_be_active) &&
+	    exclusive_needs_clvmd(lv, opts))
+		(void)!exclusive_activate(lv, CLVMD_LOCAL, opts);
+	hand_over_restore_log(lv, opts);
+	return true;
+}
+
+void hand_over_take_result(struct vg_lv *lv, const struct opts *opts)
+{
+	const char *log = opts_has(opts, "corelog") ? "core" : opts_value(opts, "mirrorlog");
+
+	if (!take_back(lv, false, opts) || !lv->is_mirror || !opts_is(opts, "type", "mirror"))
+		return;
+	/* LVM gives the mirror that it makes of a RAID LV a single log, whatever the options say. */
+	log = log ?: "mirrored";
+	if (log_convert(lv, log, opts) != STOCK_OK)
+		(void)fprintf(stderr, "  WARNING: The mirror has a single log. Make room, then "
+			      "run: lvconvert --mirrorlog %s %s/%s\n", log, lv->vg, lv->lv);
+}
+
 /* @before is the origin if it has mirrored stores, or NULL. */
 static int command_run(struct vg_lv *lv, const struct mir *before, const struct opts *opts,
 		       const struct args *words)
 {
 	int code = hand_over_activate(lv, CLVMD_LOCAL, "-Kaey", opts) ?: stock_spawn(words);
-	char name[2 * VG_NAME_MAX];
 
-	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
-	if (!change_find_name(opts, name, lv))
-		return code;
-	if (lv->is_mirror && (lv->is_active_here || code != STOCK_OK) &&
-	    exclusive_needs_clvmd(lv, opts))
-		(void)!exclusive_activate(lv, CLVMD_LOCAL, opts);
-	hand_over_restore_log(lv, opts);
-	if (before && code != STOCK_OK)
+	if (take_back(lv, code != STOCK_OK, opts) && before && code != STOCK_OK)
 		stores_remirror(lv, before, opts);
 	return code;
 }
@@ -236,7 +243,9 @@ bool hand_over_is_needed(const struct opts *opts, struct vg_lv *lv)
 {
 	struct vg_lv found;
 
-	if (opts->is_malformed || !changes_type(opts->argv[0], opts) ||
+	if (!opts_has(opts, "cache") && !strstr(opts_value(opts, "type") ?: "", "cache"))
+		return false;
+	if (opts->is_malformed || !opts->positional_count ||
 	    !clvmd_is_exclusive(NULL, NULL) || !change_find(opts, 0, &found) ||
 	    !clvmd_is_exclusive(found.vg, found.lv))
 		return false;

@@ -8,12 +8,16 @@
 #include "lib/daemon/scrub_store.h"
 #include "lib/format/disk.h"
 #include "lib/mirror/merge_state.h"
+#include "lib/mirror/redundancy.h"
 #include "lib/mirror/sub_read.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_domains.h"
+#include "tools/cmlvm/ops/cmlvm_forward.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
-#include "tools/cmlvm/ops/cmlvm_states.h"
+#include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_store.h"
 
 static bool log_is_too_long(const struct mir *mir)
@@ -73,15 +77,62 @@ static int probe_stores(struct lv_check *check)
 
 static int probe_leg_states(struct lv_check *check, enum lv_state state)
 {
-	struct mirror_states own = { 0 };
-	const struct mirror_states *states = check->states ? check->states : &own;
-	int holds = -1;
+	const struct leg_view *view;
+	const struct mir *mir;
 
-	if (check->states || states_read(check->lv, check->opts, &own) == STOCK_OK)
-		holds = state == LV_OFFLINE_LEG ? states->view.states.offline != 0 :
-						  !states_allow_stock(states, &check->detail);
-	mir_free(own.mir);
-	return holds || state != LV_DEGRADED ? holds : probe_stores(check);
+	if (!check->states && states_read(check->lv, check->opts, &check->read_states) != STOCK_OK)
+		return -1;
+	check->states = check->states ?: &check->read_states;
+	view = &check->states->view;
+	mir = check->states->mir;
+	switch (state) {
+	case LV_OFFLINE_LEG:		return view->states.offline != 0;
+	case LV_LOG_COPIES:		return mir && mir->log_count > 1;
+	case LV_PART_MISSING:		return mir && leg_subs_missing(mir);
+	case LV_LOG_LOST:		return leg_view_lacks_log(view);
+	case LV_HAS_LEG_STATES:		return view->states.gen != 0;
+	case LV_LEG_DOWN:		return leg_view_down(view) != 0;
+	case LV_PLAIN_CAN_REPAIR:	return states_allow_stock_repair(check->states);
+	default:
+		return states_allow_stock(check->states, &check->detail) ? probe_stores(check) : 1;
+	}
+}
+
+static bool covers_mirror(const struct lv_node *lv)
+{
+	const struct lv_node *below = lv_child(lv, LV_ROLE_LAYERED);
+
+	return below && below->type == &lv_type_mirror;
+}
+
+static bool lacks_legs(struct mir *mir)
+{
+	bool lacks = mir && redundancy_of(mir).legs < redundancy_of(mir).legs_wanted;
+
+	mir_free(mir);
+	return lacks;
+}
+
+static int probe_layout(const struct lv_check *check, enum lv_state state)
+{
+	const struct vg_model *model = metadata_model(check->lv->vg, check->opts);
+	const struct lv_node *lv = vg_model_lv(model, check->lv->lv);
+
+	if (!lv)
+		return model ? 0 : -1;
+	if (state == LV_STORE_MIRRORED)
+		return lv->type == &lv_type_mirror;
+	return state == LV_COVERS_MIRROR ? covers_mirror(lv) :
+					   lacks_legs(vg_model_mir(model, lv->name));
+}
+
+static int probe_domains(const struct lv_check *check, enum lv_state state)
+{
+	const struct args *declared = domains_load(check->lv->vg, check->opts);
+
+	if (!declared)
+		return -1;
+	return state == LV_VG_DOMAINS ? declared->count > 0 : domains_arrays() != NULL;
 }
 
 static int probe_scrub(const struct vg_lv *lv)
@@ -108,7 +159,7 @@ static int probe_origin(struct lv_check *check, enum lv_state state)
 	return state == LV_MERGING ? origin->is_merging : *origin->invalid != '\0';
 }
 
-static int probe(void *ctx, enum lv_state state)
+int lv_check_probe(void *ctx, enum lv_state state)
 {
 	struct lv_check *check = ctx;
 	const struct vg_lv *lv = check->lv;
@@ -143,6 +194,22 @@ static int probe(void *ctx, enum lv_state state)
 	case LV_INVALID:	return check->snapshot.cause != SNAP_CAUSE_NONE;
 	case LV_MERGE_SOURCE:	return check->snapshot.is_merging;
 	case LV_DIFFERS:	return probe_scrub(lv);
+	case LV_CLVMD_HERE:	return clvmd_is_running();
+	case LV_MAY_JOIN:	return join_is_allowed(check->opts);
+	case LV_PLAIN_REQUESTED: return hand_over_is_requested();
+	case LV_LOCKED_SHARED:	return vg_lv_is_locked_shared(lv, check->opts);
+	case LV_OWNED_ELSEWHERE: return forward_target(lv, check->opts, &check->owner);
+	case LV_VG_DOMAINS:
+	case LV_VG_ARRAYS:	return probe_domains(check, state);
+	case LV_STORE_MIRRORED:
+	case LV_COVERS_MIRROR:
+	case LV_LACKS_LEGS:	return probe_layout(check, state);
+	case LV_LOG_COPIES:
+	case LV_PART_MISSING:
+	case LV_LOG_LOST:
+	case LV_HAS_LEG_STATES:
+	case LV_LEG_DOWN:
+	case LV_PLAIN_CAN_REPAIR:
 	case LV_DEGRADED:
 	case LV_OFFLINE_LEG:	return probe_leg_states(check, state);
 	case LV_HAS_INVALID_SNAPSHOT:
@@ -167,9 +234,9 @@ static bool skip_prefix(const char **text, const char *prefix)
 	return has_it;
 }
 
-bool lv_check_refuses(struct lv_check *check, enum lv_action action)
+bool lv_check_end(struct lv_check *check, const char *refusal)
 {
-	const char *message = lv_rules_refusal(action, probe, check);
+	const char *message = refusal;
 	const struct vg_lv *lv = check->lv;
 	char line[2048] = "";
 
@@ -189,7 +256,16 @@ bool lv_check_refuses(struct lv_check *check, enum lv_action action)
 	}
 	if (*line)
 		(void)fprintf(stderr, "  %s\n", line);
-	return message != NULL;
+	if (check->states == &check->read_states)
+		check->states = NULL;
+	mir_free(check->read_states.mir);
+	check->read_states.mir = NULL;
+	return refusal;
+}
+
+bool lv_check_refuses(struct lv_check *check, enum lv_action action)
+{
+	return lv_check_end(check, lv_rules_refusal(action, lv_check_probe, check));
 }
 
 bool lv_refuses(const struct vg_lv *lv, const struct opts *opts, enum lv_action action)

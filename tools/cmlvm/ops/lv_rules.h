@@ -47,6 +47,23 @@ enum lv_state {
 	LV_MAY_STAY_EXCLUSIVE,	/* by its tag, an origin need not return to shared mode */
 	LV_SERVED,		/* a snapshot, by this node's csnapd */
 	LV_INVALID,		/* a snapshot; ask LV_SERVED first */
+	/* The following decide the route of an lvconvert. */
+	LV_CLVMD_HERE,		/* clvmd runs on this node */
+	LV_MAY_JOIN,		/* the options and settings of the command allow an activation */
+	LV_PLAIN_REQUESTED,	/* the environment asks for plain LVM */
+	LV_LOCKED_SHARED,	/* by this node */
+	LV_OWNED_ELSEWHERE,	/* another node has it exclusively, and would take the command */
+	LV_VG_DOMAINS,		/* its VG declares failure domains */
+	LV_VG_ARRAYS,		/* the PVs of its VG are on several arrays */
+	LV_STORE_MIRRORED,
+	LV_COVERS_MIRROR,	/* it is a cache or another layer on a mirror */
+	LV_LACKS_LEGS,		/* a repair has removed some */
+	LV_LOG_COPIES,		/* its log is mirrored */
+	LV_PART_MISSING,	/* a leg or a log copy is on a missing PV */
+	LV_LOG_LOST,		/* no copy is readable */
+	LV_HAS_LEG_STATES,
+	LV_LEG_DOWN,		/* failed or offline */
+	LV_PLAIN_CAN_REPAIR,	/* the legs that plain LVM would keep are current */
 };
 
 /* 1 if the LV is in @state, 0 if not, negative if that cannot be determined. */
