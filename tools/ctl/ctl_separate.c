@@ -180,12 +180,17 @@ static bool holds_any_leg(const struct mir *mir, const struct inventory_pv *pv)
 	return false;
 }
 
-/* The leg then uses a PV that has room for a copy of @sect. That PV may hold the single log. */
+/*
+ * Makes room for a log copy of @sect beside @leg, by moving the end of the leg to another PV of its
+ * array. That frees the room, unless the last segment is too short; then the other PV must have it.
+ */
 static bool tail_move(const struct separation *s, const struct mir_sub *leg, uint64_t sect)
 {
 	const struct mir_seg *seg = &leg->seg[leg->seg_count - 1];
 	uint64_t extent_sect = s->inventory->survey.extent_bytes / 512;
 	uint64_t len_sect = seg->len_sect / seg->area_count;
+	uint64_t moved_sect = len_sect > sect ? sect : extent_sect;
+	uint64_t needed_sect = len_sect > sect ? sect : sect + extent_sect;
 	struct words command = { 4, { "pvmove", "--alloc=anywhere", "--name", leg->lv_name } };
 	const struct inventory_pv *from = s->inventory->pvs;
 	char source[PATH_MAX];
@@ -193,11 +198,12 @@ static bool tail_move(const struct separation *s, const struct mir_sub *leg, uin
 	while (strcmp(from->id.pv_uuid, seg->area->pv_uuid) != 0)
 		from = from->next;
 	inventory_device_add(s->inventory, from, &command);
-	(void)snprintf(source, sizeof(source), "%s:%" PRIu64 "+1", command.word[4],
-		       (seg->area->off_sect - from->start_sect + len_sect) / extent_sect - 1);
+	(void)snprintf(source, sizeof(source), "%s:%" PRIu64 "+%" PRIu64, command.word[4],
+		       (seg->area->off_sect - from->start_sect + len_sect - moved_sect) / extent_sect,
+		       moved_sect / extent_sect);
 	command.word[4] = source;
 	INVENTORY_EACH(pv, s->inventory->pvs)
-		if (pv->free_sect > sect && !strcmp(array_of(s, pv), array_of(s, from)) &&
+		if (pv->free_sect >= needed_sect && !strcmp(array_of(s, pv), array_of(s, from)) &&
 		    !holds_any_leg(s->mir, pv))
 			inventory_device_add(s->inventory, pv, &command);
 	return command.count > 5 && command_run(&command);
