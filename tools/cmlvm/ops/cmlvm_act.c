@@ -15,6 +15,7 @@
 #include "tools/cmlvm/ops/cmlvm_activity.h"
 #include "tools/cmlvm/ops/cmlvm_agent.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
+#include "tools/cmlvm/ops/cmlvm_components.h"
 #include "tools/cmlvm/ops/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_snapshot.h"
@@ -96,6 +97,8 @@ int act_stock_rest(const char *command, const struct opts *opts, const char *wit
 	if (rest_count)
 		code = stock_spawn(&words);
 	args_free(&words);
+	if (opts_deactivate(opts))
+		code = components_deactivate(lvs, opts) ?: code;
 	return code;
 }
 
