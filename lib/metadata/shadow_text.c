@@ -10,6 +10,8 @@
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 
+#define LV_LIMIT "\nmax_lv = "
+
 /* ---- line by line, so that the rest stays as LVM has written it ---- */
 
 static bool has_key(const char *line, const char *key)
@@ -116,6 +118,21 @@ int shadow_text_set_reservation(char **text, const char *source)
 		return 0;
 	if (asprintf(&edited, "%.*s%.*s%s", (int)((at ?: rest) - *text), *text,
 		     *wanted ? 1 + (int)strcspn(wanted + 1, "\n") : 0, wanted, rest) < 0)
+		return -ENOMEM;
+	free(*text);
+	*text = edited;
+	return 0;
+}
+
+int shadow_text_set_lv_limit(char **text, const char *source)
+{
+	const char *wanted = strstr(source, LV_LIMIT), *at = strstr(*text, LV_LIMIT);
+	char *edited;
+
+	if (!at || !wanted)
+		return -EBADMSG;
+	if (asprintf(&edited, "%.*s%.*s%s", (int)(at - *text), *text,
+		     1 + (int)strcspn(wanted + 1, "\n"), wanted, strchrnul(at + 1, '\n')) < 0)
 		return -ENOMEM;
 	free(*text);
 	*text = edited;

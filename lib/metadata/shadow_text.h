@@ -34,4 +34,8 @@ int shadow_text_set_reservation(char **text, const char *source) CM_MUST_CHECK;
 /* Replaces *@text, whose VG lacks @tag, and keeps its layout. 0, -EBADMSG or -ENOMEM. */
 int shadow_text_add_vg_tag(char **text, const char *tag) CM_MUST_CHECK;
 
+/* The same for the limit of LVs. 0, -ENOMEM, or -EBADMSG if one of the texts has none. */
+#define SHADOW_NO_LV_LIMIT "\nmax_lv = 0"
+int shadow_text_set_lv_limit(char **text, const char *source) CM_MUST_CHECK;
+
 #endif

@@ -86,6 +86,16 @@ static bool reshapes_store(const struct vgtext_pvs *pvs, const char *const *word
 	       (store_among(pvs->layered, word, count) || merging_store_extended(pvs, word, count));
 }
 
+/* A new leg or log is an LV only until its mirror adopts it, so the VG's limit does not apply. */
+static bool lifts_lv_limit(const struct vgtext_pvs *pvs, const char *const *word, size_t count)
+{
+	const struct shadow_command command = { .word = word, .count = count };
+	const char *name = shadow_command_option(&command, "--name=");
+
+	return pvs && pvs->has_lv_limit && !strcmp(*word, "lvcreate") && name &&
+	       (strstr(name, MIR_NEW_LEG) || strstr(name, MIR_NEW_LOG));
+}
+
 bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *const *word, size_t count)
 {
 	static const char *const refused[] = { "lvconvert", "lvcreate", "lvextend", "lvreduce",
@@ -96,7 +106,8 @@ bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *const *word, 
 		is_refused |= !strcmp(*word, refused[i]);
 	for (uint32_t i = 0; pvs && i < pvs->count; i++)
 		is_partial |= !vgtext_pv_is_in_service(&pvs->pv[i]);
-	return (is_refused && is_partial) || shadow.supposed || reshapes_store(pvs, word, count);
+	return (is_refused && is_partial) || shadow.supposed || reshapes_store(pvs, word, count) ||
+	       lifts_lv_limit(pvs, word, count);
 }
 
 void shadow_vg_select(const char *vg_name, const struct vgtext_pvs *pvs)
@@ -178,7 +189,7 @@ static int disks_open(const char *text, struct cm_errmsg *err)
 	return 0;
 }
 
-static int disks_fill(const char *real_text, struct cm_errmsg *err)
+static int disks_fill(const char *real_text, bool is_unlimited, struct cm_errmsg *err)
 {
 	char *text;
 	int r = shadow_text_move(real_text, shadow.real, &shadow.pvs, &text, err);
@@ -186,6 +197,8 @@ static int disks_fill(const char *real_text, struct cm_errmsg *err)
 	if (r)
 		return r;
 	r = shadow_text_set_reservation(&text, "");
+	if (!r && is_unlimited)
+		r = shadow_text_set_lv_limit(&text, SHADOW_NO_LV_LIMIT);
 	for (uint32_t i = 0; !r && i < shadow.pvs.count; i++)
 		r = vgtext_format(shadow.pv[i].disk.memory_fd, disk_bytes(i), shadow.pv[i].uuid,
 				  i ? NULL : text);
@@ -283,9 +296,10 @@ static bool allocation_widen(const struct shadow_command *command)
 
 static int attempt(struct run *run, struct cm_errmsg *err)
 {
+	bool is_unlimited = lifts_lv_limit(shadow.real, run->command.word, run->command.count);
 	char *text = NULL;
 	uint64_t seqno;
-	int r = disks_fill(run->before, err);
+	int r = disks_fill(run->before, is_unlimited, err);
 
 	free(run->after);
 	run->after = NULL;
@@ -302,6 +316,8 @@ static int attempt(struct run *run, struct cm_errmsg *err)
 				     err);
 	if (!r && run->after)
 		r = shadow_text_set_reservation(&run->after, run->before);
+	if (!r && run->after && is_unlimited)
+		r = shadow_text_set_lv_limit(&run->after, run->before);
 	free(text);
 	return r;
 }

@@ -18,7 +18,10 @@
  */
 #define SHADOW_ABSENT_LEGS "--absent-legs"
 
-/* Would LVM refuse the command for a missing PV, or mistake a mirrored store for a linear LV? */
+/*
+ * Tells whether LVM would refuse the command for a missing PV, count a new leg or log toward the
+ * VG's limit of LVs, or mistake a mirrored store for a linear LV.
+ */
 bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *const *word, size_t count);
 
 /* Names the VG for shadow_vg_exec(). @pvs, from vgcfgbackup on this node, is borrowed. */

@@ -59,6 +59,7 @@ struct vgtext_pvs {
 	uint32_t count;
 	struct vgtext_pv *pv;
 	uint64_t extent_sect;
+	bool has_lv_limit;	/* vgchange --logicalvolume */
 	const char *layered;	/* store_layers_list(), or NULL */
 	const char *merging;	/* store_merges_list(), or NULL */
 	void *mem;		/* everything above lives here */

@@ -83,8 +83,10 @@ int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pv
 		pvs->merging = store_merges_list(text, src.mem);
 	if (pvs && pvs->merging)
 		r = pvs_find(&src, tree);
-	if (!r)
+	if (!r) {
+		pvs->has_lv_limit = dm_config_find_int64(src.vg->child, "max_lv", 0);
 		r = pvs_fill(&src, pvs);
+	}
 	dm_config_destroy(tree);
 	if (r) {
 		if (src.mem)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* The model of a VG, and what is derived from it: discards, edits and the shadow's text. */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -77,11 +78,25 @@ static void test_reservation(void)
 	free(text);
 }
 
+static void test_lv_limit(void)
+{
+	const char *real = "v {\nmax_lv = 12\nmax_pv = 3\n}";
+	char *text = strdup(real);
+
+	CM_ASSERT(!shadow_text_set_lv_limit(&text, SHADOW_NO_LV_LIMIT));
+	IS_STR(text, "v {\nmax_lv = 0\nmax_pv = 3\n}", "the shadow has no limit of LVs");
+	CM_ASSERT(!shadow_text_set_lv_limit(&text, real));
+	IS_STR(text, real, "the VG keeps its own");
+	IS_INT(shadow_text_set_lv_limit(&text, "v {}"), -EBADMSG, "and never loses it silently");
+	free(text);
+}
+
 int main(void)
 {
 	test_model();
 	test_discards();
 	test_words();
 	test_reservation();
+	test_lv_limit();
 	return tap_done();
 }

@@ -176,6 +176,7 @@ static void search_step(const struct placement *p, struct search *s, enum distan
 	args_add(&command, "lvcreate");
 	args_add(&command, "--activate=n");
 	args_add(&command, "--zero=n");
+	args_add(&command, "--name=cmirror" MIR_NEW_LEG "trial");
 	args_addf(&command, "--alloc=%s", p->alloc);
 	args_addf(&command, "--stripes=%u", s->stripe_count);
 	args_addf(&command, "--extents=%" PRIu64, s->extent_count);
