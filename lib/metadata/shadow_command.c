@@ -10,13 +10,11 @@
 #include <sys/stat.h>
 
 #include "lib/device/memory_disk.h"
+#include "lib/lvm/lvm_settings.h"
 #include "lib/metadata/shadow_vg.h"
 
 #define WORDS_MAX 63U	/* liblvm2cmd drops the rest */
-/*
- * Without quotes, because the caller's settings may use either kind. A command that waits for the
- * caller's VG lock may hold LVM's lock files, so the shadow has its own.
- */
+/* A command that waits for the caller's VG lock may hold LVM's lock files, so these are others. */
 #define SETTINGS "global/locking_dir=/run/lvm/cmirror-shadow " \
 	"backup/backup=0 backup/archive=0 devices/pv_min_size=512 " \
 	"devices/issue_discards=0 devices/obtain_device_list_from_udev=0 " \
@@ -52,8 +50,8 @@ static void message_keep(int level, const char *text)
 	if (kept.command->is_silent)
 		return;
 	/* The effects of SETTINGS and --lockopt. */
-	if (strstr(text, "NOT backed up") || strstr(text, "Ignoring duplicate config value") ||
-	    strstr(text, "Activation disabled") || strstr(text, " lock in lvmlockd"))
+	if (strstr(text, "NOT backed up") || strstr(text, "Activation disabled") ||
+	    strstr(text, " lock in lvmlockd"))
 		return;
 	(void)fputc('0' + level, kept.file);
 	for (const char *at; (at = strchr(text, '/'));) {
@@ -100,15 +98,17 @@ static void argument_write(const struct shadow_command *command, const char *wor
 
 static void words_write(const struct shadow_command *command, FILE *out)
 {
-	const char *config = shadow_command_option(command, "--config=");
 	bool is_hidden = begins(command->shadow->pv->path, MEMORY_DISK_DIR);
 	/* LVM insists on it for a new mirror, but activates nothing if that has a core log. */
 	bool needs_driver = !strcmp(command->word[0], "lvcreate") &&
 			    shadow_command_option(command, "--type=mirror");
+	char ours[sizeof(SETTINGS SCAN_HIDDEN) + 32], *config;
 
-	(void)fprintf(out, "%s%c--config=%s\n" SETTINGS "%s global/activation=%d%c",
-		      command->word[0], '\0', config ? config : "", is_hidden ? SCAN_HIDDEN : SCAN,
-		      needs_driver, '\0');
+	(void)snprintf(ours, sizeof(ours), SETTINGS "%s global/activation=%d",
+		       is_hidden ? SCAN_HIDDEN : SCAN, needs_driver);
+	config = lvm_settings_merge(shadow_command_option(command, "--config="), ours);
+	(void)fprintf(out, "%s%c--config=%s%c", command->word[0], '\0', config, '\0');
+	free(config);
 	(void)fprintf(out, "--lockopt=skiplv,skipvg,skipgl%c--devices=", '\0');
 	for (uint32_t i = 0; i < command->shadow->count; i++)
 		(void)fprintf(out, "%s%c", command->shadow->pv[i].path,

@@ -15,6 +15,7 @@
 #include "lib/locking/vg_turns.h"
 #include "lib/lvm/hung_devices.h"
 #include "lib/lvm/lvm_config.h"
+#include "lib/lvm/lvm_settings.h"
 #include "lib/metadata/shadow_vg.h"
 
 #define WORDS_MAX	(TRANSACTION_WORDS_MAX + 2)
@@ -82,17 +83,21 @@ void transaction_select(const char *vg, const struct vgtext_pvs *pvs)
 /*
  * LVM takes the global lock before the VG lock, so a command that waits for us may hold it. Its
  * lock file cannot be skipped, and gets a folder of its own. LVM would also wait 25 s for lvmdbusd,
- * which in turn waits for the VG. The last value of a setting counts.
+ * which in turn waits for the VG.
  */
 static char *config_build(const char *given)
 {
-	bool is_open = transaction_is_open();
-	char *config;
+	char ours[sizeof(held.vg) + 64] = "global/notify_dbus=0", *merged, *option;
 
-	return asprintf(&config, "%s%cglobal/notify_dbus=0 %s%s", given,
-			strchr(given, '#') ? '\n' : ' ',	/* ends a comment */
-			is_open ? "global/locking_dir=/run/cmirror/lvm/" : "",
-			is_open ? held.vg : "") < 0 ? NULL : config;
+	if (transaction_is_open())
+		(void)snprintf(ours, sizeof(ours),
+			       "global/notify_dbus=0 global/locking_dir=/run/cmirror/lvm/%s",
+			       held.vg);
+	merged = lvm_settings_merge(given + strlen("--config="), ours);
+	if (asprintf(&option, "--config=%s", merged) < 0)
+		option = NULL;
+	free(merged);
+	return option;
 }
 
 int transaction_exec(const char *const *word, size_t count, lvm_message_fn *message,

@@ -120,7 +120,7 @@ static void test_failures(void)
 	struct lv_change asked = { .vg = "v", .lv = "a", .words = args_tabbed(&words) };
 
 	IS_INT(change(&asked, "error -5 v/a: lvextend: No room\nline=  No room\nline=Run --help\n"
-			      "line=WARNING: Ignoring duplicate config value: log/silent\n\n"
+			      "line=WARNING: Activation disabled. No device-mapper.\n\n"
 			      "node=2\nname=n2\nresult=-5\ntext=v/a: lvextend: No room\n\n"
 			      "node=3\nname=n3\nresult=-6\ntext=asleep\n",
 		      stderr, text, sizeof(text)), -5, "the daemon's number");

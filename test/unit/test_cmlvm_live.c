@@ -230,7 +230,7 @@ static void test_report_form(void)
 		OK(strstr(fake.run, fixed[i]) != NULL, "%s", fixed[i]);
 	(void)run("lvextend --config a/b='c' --nohints -L+8M v/a", said,
 		  sizeof(said));
-	first = strstr(fake.run, "--config=a/b='c'\nreport/prefixes=0");
+	first = strstr(fake.run, "--config=a { b=\"c\" } report/prefixes=0");
 	OK(first && !strstr(first + 1, "--config"), "the user's words go before, in one --config");
 	OK(strstr(fake.run, " --nohints ") != NULL, "other options go along");
 }

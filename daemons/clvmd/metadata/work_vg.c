@@ -15,6 +15,7 @@
 #include "lib/lvm/hung_devices.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/lvm/lvm_here.h"
+#include "lib/lvm/lvm_settings.h"
 #include "lib/lvm/lvm_version.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/transaction.h"
@@ -128,15 +129,18 @@ static bool is_handled(const struct work_command *command, const char *word)
 /* @copy is cut into its words. */
 static int words_run(const struct work_command *command, char *copy, struct cm_errmsg *err)
 {
-	const char *word[WORDS_MAX + 5], *given = command->config ?: "";
-	char config[2048];
+	const char *word[WORDS_MAX + 5];
+	char config[2048], *merged;
 	size_t n = 0;
+	int len;
 
 	/* Writers may wait for this command, and a discard can take minutes: see discards.h. */
-	if (snprintf(config, sizeof(config),
-		     "--config=%s%cdevices/issue_discards=0 global/activation=%d", given,
-		     strchr(given, '#') ? '\n' : ' ',	/* ends a comment */
-		     command->trial && command->checks_fs) >= (int)sizeof(config)) {
+	(void)snprintf(config, sizeof(config), "devices/issue_discards=0 global/activation=%d",
+		       command->trial && command->checks_fs);
+	merged = lvm_settings_merge(command->config, config);
+	len = snprintf(config, sizeof(config), "--config=%s", merged);
+	free(merged);
+	if (len >= (int)sizeof(config)) {
 		cm_err_set(err, "--config is too long");
 		return -E2BIG;
 	}

@@ -42,8 +42,7 @@ static void line_log(int fd, char *line)
 
 	line[strcspn(line, "\n")] = '\0';
 	line += strspn(line, " ");
-	/* LVM notices the settings that output_begin() repeats. */
-	if (!*line || strstr(line, "Ignoring duplicate config value"))
+	if (!*line)
 		return;
 	if (fd == STDOUT_FILENO)
 		command_log_add(output.log, "print", line);
@@ -100,19 +99,6 @@ static int log_begin(const char *command, const char *format)
 	return STOCK_OK;
 }
 
-static void plain_lines_request(struct opts *opts)
-{
-	const char *config = opts_value(opts, "config");
-	char quote = config && strchr(config, '\'') ? '\'' : '"';
-	struct args value = ARGS_EMPTY;
-
-	args_addf(&value, "%s log/report_command_log=0 report/output_format=%cbasic%c",
-		  config ? config : "", quote, quote);
-	opts_set(opts, "config", value.word[0]);
-	opts_set(opts, "reportformat", NULL);
-	args_free(&value);
-}
-
 /* A single -q overrides log/silent, as in LVM. */
 static bool is_silent(const struct opts *opts)
 {
@@ -147,7 +133,8 @@ int output_begin(const char *command, struct opts *opts)
 	}
 	if (output.log || is_json) {
 		output.owner = getpid();
-		plain_lines_request(opts);
+		settings_override(opts, "log/report_command_log=0 report/output_format=basic");
+		opts_set(opts, "reportformat", NULL);
 	}
 	if (is_silent(opts))
 		stdout_silence();

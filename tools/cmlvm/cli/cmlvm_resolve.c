@@ -11,6 +11,7 @@
 
 #include <libdevmapper.h>
 
+#include "lib/lvm/lvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 
 /* What follows the directory @dir in @path, or NULL. */
@@ -212,23 +213,12 @@ bool resolve_size(const char *word, char unit, uint64_t *bytes)
 	return is_valid;
 }
 
-static int config_line_put(const char *line, void *stream)
-{
-	return fprintf(stream, "%s ", line + strspn(line, "\t")) > 0;
-}
-
 /* liblvm2cmd takes no word with both kinds of quotes, and clvmd none with a tab or a newline. */
 void resolve_config_forward(const char *text, struct args *words)
 {
 	bool is_plain = !strpbrk(text, "#\t\r\n") && !(strchr(text, '"') && strchr(text, '\''));
-	struct dm_config_tree *tree = is_plain ? NULL : dm_config_from_string(text);
-	char *line = NULL;
-	size_t size;
-	FILE *stream = tree ? open_memstream(&line, &size) : NULL;
-	bool is_written = stream && dm_config_write_node(tree->root, config_line_put, stream);
+	char *line = is_plain ? NULL : lvm_settings_merge(text, "");
 
-	args_add(words, stream && !fclose(stream) && is_written ? line : text);
+	args_add(words, line ?: text);
 	free(line);
-	if (tree)
-		dm_config_destroy(tree);
 }

@@ -9,6 +9,7 @@
 
 #include "base/file.h"
 #include "lib/lvm/lvm_config.h"
+#include "lib/lvm/lvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
 #define KEPT_NAME "lvm-settings"
@@ -152,8 +153,16 @@ char *settings_section_text(const char *section)
 
 void settings_emit(const struct opts *opts, const char *more, struct args *words)
 {
-	const char *config = opts_value(opts, "config");
+	char *merged = lvm_settings_merge(opts_value(opts, "config"), more);
 
-	/* The newline ends a comment in the user's text. */
-	args_addf(words, "--config=%s\n%s", config ? config : "", more);
+	args_addf(words, "--config=%s", merged);
+	free(merged);
+}
+
+void settings_override(struct opts *opts, const char *more)
+{
+	char *merged = lvm_settings_merge(opts_value(opts, "config"), more);
+
+	opts_set(opts, "config", merged);
+	free(merged);
 }

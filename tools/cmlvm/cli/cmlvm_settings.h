@@ -30,5 +30,7 @@ char *settings_section_text(const char *section);
 
 /* Append a --config with the user's settings and then @more, which takes precedence. */
 void settings_emit(const struct opts *opts, const char *more, struct args *words);
+/* The same in the --config of @opts itself, for all later LVM commands. */
+void settings_override(struct opts *opts, const char *more);
 
 #endif

@@ -334,8 +334,8 @@ int stock_run_quietly(const struct args *words)
 
 static void message_take(int level, const char *text)
 {
-	/* The effects of the options that a transaction adds. */
-	if (!strstr(text, " lock in lvmlockd") && !strstr(text, "Ignoring duplicate config value"))
+	/* That is an effect of the options that a transaction adds. */
+	if (!strstr(text, " lock in lvmlockd"))
 		message_keep(level, "", 0, 0, text);
 }
 

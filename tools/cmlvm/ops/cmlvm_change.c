@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "lib/lvm/lvm_settings.h"
 #include "lib/metadata/discards.h"
 #include "lib/mirror/leg_view.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
@@ -55,9 +56,8 @@ bool change_is_live(const struct vg_lv *lv)
 	       (vg_lv_mode_here(lv) == VG_LV_CLUSTERED || clvmd_is_active(lv->vg, vg_lv_top(lv)));
 }
 
-/* The command itself, and the configuration, which clvmd adds to its own. */
 static void words_build(const char *command, const struct opts *opts,
-			const struct change_edit *edit, struct args *words, struct args *config)
+			const struct change_edit *edit, struct args *words)
 {
 	struct args without = ARGS_EMPTY;
 
@@ -67,10 +67,6 @@ static void words_build(const char *command, const struct opts *opts,
 	if (edit->word)
 		args_add(words, edit->word);
 	args_free(&without);
-	if (opts_has(opts, "config") && edit->config)
-		args_addf(config, "%s %s", opts_value(opts, "config"), edit->config);
-	else if (opts_has(opts, "config") || edit->config)
-		args_add(config, edit->config ? edit->config : opts_value(opts, "config"));
 }
 
 /* The devices above an origin follow its size, and the names and properties of all. */
@@ -144,14 +140,12 @@ static int changes_send(struct lv_change *change, size_t count, const struct opt
 	bool is_edit = !change->words && !change->is_empty;
 	bool is_test = change->is_test || opts_has(opts, "test");
 	const char *settings = change->config ?: opts_value(opts, "config");
-	struct args config = ARGS_EMPTY;
+	char *merged = NULL;
 	int r;
 
-	if (is_edit && opts_has(opts, "autobackup")) { /* clvmd archives, under the VG lock */
-		args_addf(&config, "%s backup/archive=%d", settings ?: "",
-			  opts_is(opts, "autobackup", "y"));
-		settings = config.word[0];
-	}
+	if (is_edit && opts_has(opts, "autobackup")) /* clvmd archives, under the VG lock */
+		settings = merged = lvm_settings_merge(settings, opts_is(opts, "autobackup", "y") ?
+						       "backup/archive=1" : "backup/archive=0");
 	for (size_t i = 0; i < count; i++) {
 		change[i].is_test = is_test;
 		change[i].config = settings;
@@ -162,7 +156,7 @@ static int changes_send(struct lv_change *change, size_t count, const struct opt
 		discards_finish(change->vg, opts);
 	if (!r && !is_test && is_edit)
 		metadata_back_up(change->vg, opts);
-	args_free(&config);
+	free(merged);
 	return r;
 }
 
@@ -185,11 +179,12 @@ int change_run(const char *command, const struct opts *opts, const struct change
 	       const struct vg_lv *lv, struct lv_change how)
 {
 	static const struct change_edit as_typed;
-	struct args words = ARGS_EMPTY, config = ARGS_EMPTY;
+	struct args words = ARGS_EMPTY;
+	char *merged = NULL;
 	char action[VG_NAME_MAX + 16];
 	int rc;
 
-	words_build(command, opts, edit ? edit : &as_typed, &words, &config);
+	words_build(command, opts, edit ? edit : &as_typed, &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	for (size_t i = 1; i < opts->positional_count; i++) {
 		if (!strcmp(command, "lvrename"))
@@ -202,10 +197,11 @@ int change_run(const char *command, const struct opts *opts, const struct change
 		how.action = action;
 	}
 	how.words = args_tabbed(&words);
-	how.config = config.count ? config.word[0] : NULL;
+	if (edit && edit->config)
+		how.config = merged = lvm_settings_merge(opts_value(opts, "config"), edit->config);
 	rc = change_send(lv, opts, how, edit ? &edit->listener : NULL);
 	args_free(&words);
-	args_free(&config);
+	free(merged);
 	return !rc ? STOCK_OK : rc == -EINVAL ? STOCK_INVALID : STOCK_FAILED;
 }
 

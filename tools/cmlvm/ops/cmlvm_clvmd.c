@@ -352,7 +352,7 @@ static bool is_noise(const char *line)
 		"Activation disabled", " lock in lvmlockd",
 		" LV may require refresh", "Conversion starts after activation",
 		"Unable to read sync percent",
-		"Ignoring duplicate config value", "Unable to determine mirror sync status",
+		"Unable to determine mirror sync status",
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(noise); i++)

@@ -69,15 +69,13 @@ int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_re
 
 static void cling_tags_set(struct opts *opts, const struct args *domains)
 {
-	const char *given = opts_has(opts, "config") ? opts_value(opts, "config") : "";
-	char quote = strchr(given, '\'') ? '\'' : '"';
 	struct args text = ARGS_EMPTY;
 
-	args_addf(&text, "%s allocation/cling_tag_list=[", given);
+	args_add(&text, "allocation/cling_tag_list=[");
 	for (size_t i = 0; i < domains->count; i++)
-		args_addf(&text, "%s%c@%s%c%c", text.word[i], quote, domains->word[i], quote,
+		args_addf(&text, "%s\"@%s\"%c", text.word[i], domains->word[i],
 			  i + 1 < domains->count ? ',' : ']');
-	opts_set(opts, "config", text.word[domains->count]);
+	settings_override(opts, text.word[domains->count]);
 	args_free(&text);
 }
 
