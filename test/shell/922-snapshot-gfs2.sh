@@ -27,14 +27,15 @@ snapshot_is_clean() {
 
 mirror data 64M --nosync
 on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 2 -J 8 -r 32 /dev/vg/data
+# The nodes write different files, because of the kernel's deadlock in doc/limits.md.
 for n in 2 3; do
-	on $n mount -t gfs2 -o noatime /dev/vg/data /mnt
-	bg $n busy$n 'until [ -e /mnt/stop ]; do
-		printf %20000s $RANDOM 1<> /mnt/database || exit
-		[ ! -e /mnt/allocate ] || printf %20000s x > /mnt/file-$((RANDOM % 200)) || exit
+	on $n "mount -t gfs2 -o noatime /dev/vg/data /mnt && mkdir /mnt/$n"
+	bg $n busy$n "dir=/mnt/$n"'; until [ -e /mnt/stop ]; do
+		printf %20000s $RANDOM 1<> $dir/database || exit
+		[ ! -e /mnt/allocate ] || printf %20000s x > $dir/file-$((RANDOM % 100)) || exit
 		sleep 0.1; done'
 done
-wait_for 30 "the first write" on 2 test -s /mnt/database
+wait_for 30 "the first writes" on 2 'test -s /mnt/2/database -a -s /mnt/3/database'
 
 on 3 'echo first > /mnt/unsynced'
 on 1 lvcreate -s -n snap -L 64M vg/data
