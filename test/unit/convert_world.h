@@ -82,7 +82,8 @@ static inline int world_probe(void *ctx, enum lv_state state)
 	case LV_STORE_MIRRORED:		return w->shape == MIRRORED_SNAPSHOT;
 	case LV_COVERS_MIRROR:		return w->shape == CACHED_MIRROR;
 	case LV_LACKS_LEGS:		return w->shape == REPAIRED_LINEAR;
-	case LV_LOG_COPIES:		return w->shape == MIRRORED_LOG || w->shape == MIRROR_ORIGIN;
+	case LV_LOG_COPIES:		return w->shape == MIRRORED_LOG ||
+					       w->shape == MIRROR_ORIGIN;
 	case LV_PART_MISSING:		return w->health >= LOST_LEG;
 	case LV_LOG_LOST:		return w->health == LOST_LOG;
 	case LV_HAS_LEG_STATES:		return lv->is_mirror && (!lv->is_core_log || lv->is_marked);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* The route of every form of lvconvert, for every state of an LV: examples, and what always holds. */
+/* The route of each form of lvconvert in each state of an LV: examples, and what always holds. */
 #include <stdio.h>
 
 #include "test/lib/tap.h"
@@ -37,7 +37,8 @@ static const struct example {
 	{ "-m1", { LINEAR, ALONE, WHOLE, SHARED_VG, MIRROR_DEFAULT }, "here" },
 	{ "-m1", { LINEAR, INACTIVE, WHOLE, SHARED_VG, MIRROR_DEFAULT }, "here" },
 	{ "-m1", { LINEAR, INACTIVE, WHOLE, LOCAL_VG, MIRROR_DEFAULT }, "plain" },
-	{ "-m1", { LINEAR_ORIGIN, PLAIN_HERE, WHOLE, SHARED_VG, MIRROR_DEFAULT }, "take-over here" },
+	{ "-m1", { LINEAR_ORIGIN, PLAIN_HERE, WHOLE, SHARED_VG, MIRROR_DEFAULT },
+	  "take-over here" },
 	{ "-m1", { LINEAR, SHARED, WHOLE, SHARED_VG, USUAL }, "here" },
 	{ "-m1", { LINEAR, ALONE_THERE, WHOLE, VG_WITH_POLICY, USUAL }, "owner" },
 	{ "-m1 --test", { LINEAR, ALONE, WHOLE, VG_WITH_POLICY, USUAL }, "here" },

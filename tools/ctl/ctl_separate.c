@@ -191,6 +191,7 @@ static bool tail_move(const struct separation *s, const struct mir_sub *leg, uin
 	uint64_t len_sect = seg->len_sect / seg->area_count;
 	uint64_t moved_sect = len_sect > sect ? sect : extent_sect;
 	uint64_t needed_sect = len_sect > sect ? sect : sect + extent_sect;
+	uint64_t first_sect = seg->area->off_sect + len_sect - moved_sect;
 	struct words command = { 4, { "pvmove", "--alloc=anywhere", "--name", leg->lv_name } };
 	const struct inventory_pv *from = s->inventory->pvs;
 	char source[PATH_MAX];
@@ -199,7 +200,7 @@ static bool tail_move(const struct separation *s, const struct mir_sub *leg, uin
 		from = from->next;
 	inventory_device_add(s->inventory, from, &command);
 	(void)snprintf(source, sizeof(source), "%s:%" PRIu64 "+%" PRIu64, command.word[4],
-		       (seg->area->off_sect - from->start_sect + len_sect - moved_sect) / extent_sect,
+		       (first_sect - from->start_sect) / extent_sect,
 		       moved_sect / extent_sect);
 	command.word[4] = source;
 	INVENTORY_EACH(pv, s->inventory->pvs)

@@ -202,7 +202,7 @@ void hand_over_take_result(struct vg_lv *lv, const struct opts *opts)
 
 	if (!take_back(lv, false, opts) || !lv->is_mirror || !opts_is(opts, "type", "mirror"))
 		return;
-	/* LVM gives the mirror that it makes of a RAID LV a single log, whatever the options say. */
+	/* LVM gives a former RAID LV a single log, whatever the options say. */
 	log = log ?: "mirrored";
 	if (log_convert(lv, log, opts) != STOCK_OK)
 		(void)fprintf(stderr, "  WARNING: The mirror has a single log. Make room, then "
