@@ -7,7 +7,7 @@
  *	reply.c		an answer of a daemon, as objects of keys and values
  *	report_parse.c	from these to a struct report (pure)
  *	report_sense.c	what follows from it, and the words for it (pure)
- *	report_legs.c	what the kernel says of the legs; aside.c in a child, for it may hang
+ *	report_legs.c	what the kernel says of the legs, asked in a child because it may hang
  *	report_leg_states.c	the states of legs and log copies; advice.h what to do (pure)
  *	report_alarms.c	the alarms that clvmd has raised
  *	snapshots.h	the snapshots that csnapd serves

@@ -3,6 +3,7 @@
 #ifndef CM_REPORT_REPORT_INT_H
 #define CM_REPORT_REPORT_INT_H
 
+#include "base/timed_call.h"
 #include "lib/report/report.h"
 
 /* Copy as much as fits, with '?' for what is not printable ASCII. */
@@ -21,7 +22,7 @@ bool report_targets_confirm(const struct report_targets *targets,
  */
 void report_legs_look(struct report *report, const struct report_ask *ask,
 		      const struct report_targets *targets);
-int report_kernel_wait_ms(const struct report_ask *ask);
+struct time_limit report_kernel_limit(const struct report_ask *ask);
 /* In a child, which it ends if an earlier one still hangs. */
 void report_kernel_lock(const struct report_ask *ask);
 /* From the log's @object on node @nodeid, after the geometry. False if it is inconsistent. */

@@ -16,26 +16,24 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/param.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 #include "base/sysfs.h"
+#include "base/timed_call.h"
 #include "lib/activate/guard.h"
 #include "lib/activate/leg_devices.h"
 #include "lib/activate/target.h"
 #include "lib/device/private_name.h"
 #include "lib/device/queue_limits.h"
-#include "lib/report/aside.h"
 #include "lib/report/report_int.h"
 
 #define WAIT_MS		2000
 #define LEAST_WAIT_MS	300	/* so that a slow cmirrord is not blamed on the kernel */
 
 struct shared {
-	const struct report *report;
-	const struct report_ask *ask;
-	const bool *is_skipped;
 	struct {
 		_Atomic bool has_table, has_health;
 		struct report_mirror mirror;
@@ -289,30 +287,29 @@ void report_kernel_lock(const struct report_ask *ask)
 }
 
 /* All tables before any status, which may hang. */
-static void child_run(void *ctx)
+static int child_run(const struct report *report, const struct report_ask *ask,
+		     const bool *is_skipped, struct shared *shared)
 {
-	struct shared *shared = ctx;
-	const struct report *report = shared->report, *last = shared->ask->last;
+	const struct report *last = ask->last;
 	struct dm_hash_table *targets;
 	static struct mir_live live[REPORT_MIRRORS_MAX];
 	bool runs[REPORT_MIRRORS_MAX];
 
-	report_kernel_lock(shared->ask);
+	report_kernel_lock(ask);
 	dm_log_with_errno_init(silent);
 	targets = target_index_read();
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
-		if (shared->is_skipped[i])
+		if (is_skipped[i])
 			continue;
 		shared->at[i].mirror = report->mirror[i];
 		runs[i] = *report->mirror[i].dm_name &&
-			  table_read(&shared->at[i].mirror, &live[i], !shared->ask->is_brief,
-				     targets);
+			  table_read(&shared->at[i].mirror, &live[i], !ask->is_brief, targets);
 		shared->at[i].has_table = true;
 	}
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		struct report_mirror *mirror = &shared->at[i].mirror;
 
-		if (shared->is_skipped[i])
+		if (is_skipped[i])
 			continue;
 		if (runs[i] &&
 		    is_well_still(mirror, last ? report_mirror_find(last, mirror->uuid) : NULL))
@@ -322,6 +319,7 @@ static void child_run(void *ctx)
 			status_read(mirror, &live[i]);
 		shared->at[i].has_health = true;
 	}
+	return 0;
 }
 
 /* ---- the parent ---- */
@@ -331,7 +329,7 @@ static void results_take(struct report *report, const struct shared *shared)
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		bool has_health;
 
-		if (shared->is_skipped[i] || !shared->at[i].has_table)
+		if (!shared->at[i].has_table)
 			continue;
 		has_health = shared->at[i].has_health;
 		report->mirror[i] = shared->at[i].mirror;
@@ -340,35 +338,35 @@ static void results_take(struct report *report, const struct shared *shared)
 	}
 }
 
-int report_kernel_wait_ms(const struct report_ask *ask)
+struct time_limit report_kernel_limit(const struct report_ask *ask)
 {
 	uint64_t now_ms = cm_clock_ms();
+	uint64_t end_ms = ask->is_brief ? MAX(ask->end_ms, now_ms + LEAST_WAIT_MS) :
+					  now_ms + (uint64_t)(ask->kernel_wait_ms ?: WAIT_MS);
 
-	if (!ask->is_brief)
-		return ask->kernel_wait_ms ?: WAIT_MS;
-	return ask->end_ms > now_ms + LEAST_WAIT_MS ? (int)(ask->end_ms - now_ms) : LEAST_WAIT_MS;
+	return (struct time_limit){ .end_ms = end_ms, .allows_busy_node = true };
 }
 
 void report_legs_look(struct report *report, const struct report_ask *ask,
 		      const struct report_targets *targets)
 {
-	static struct aside aside;
+	static struct timed_call call;
 	bool is_skipped[REPORT_MIRRORS_MAX], skips_all = true;
+	struct time_limit limit;
 	struct shared *shared;
 
 	for (uint32_t i = 0; i < report->mirror_count; i++) {
 		is_skipped[i] = targets && report_targets_confirm(targets, &report->mirror[i]);
 		skips_all &= is_skipped[i];
 	}
-	shared = skips_all ? NULL : aside_alloc(sizeof(*shared));
+	shared = skips_all ? NULL : shared_memory_alloc(sizeof(*shared));
 	if (!shared)
 		return;
-	shared->report = report;
-	shared->ask = ask;
-	shared->is_skipped = is_skipped;
 	dm_lib_release();	/* its descriptor would be gone in the child */
-	report->is_kernel_silent = !aside_run(&aside, child_run, shared,
-					      report_kernel_wait_ms(ask));
+	if (timed_call_fork(&call))
+		timed_call_return(&call, child_run(report, ask, is_skipped, shared));
+	limit = report_kernel_limit(ask);
+	report->is_kernel_silent = timed_call_finish(&call, &limit) != 0;
 	results_take(report, shared);
-	aside_free(shared, sizeof(*shared));
+	shared_memory_free(shared, sizeof(*shared));
 }

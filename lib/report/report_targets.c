@@ -8,14 +8,13 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
+#include "base/timed_call.h"
 #include "lib/activate/target.h"
 #include "lib/device/dm_events.h"
 #include "lib/device/private_name.h"
-#include "lib/report/aside.h"
 #include "lib/report/report_int.h"
 
 struct report_targets {
-	const struct report_ask *ask;
 	struct dm_hash_table *index;	/* in the child */
 	uint32_t count;
 	struct target_summary {
@@ -47,26 +46,28 @@ static void device_add(void *ctx, const struct dm_events_device *device)
 			summary->sound |= leg_bit(i);
 }
 
-static void child_run(void *ctx)
+static int child_run(struct report_targets *targets, const struct report_ask *ask)
 {
-	struct report_targets *targets = ctx;
-
-	report_kernel_lock(targets->ask);
+	report_kernel_lock(ask);
 	targets->index = target_index_read();
 	if (targets->index)
 		dm_events_each(dm_events_arm(-1), device_add, targets);
 	qsort(targets->at, targets->count, sizeof(*targets->at), by_name);
+	return 0;
 }
 
 struct report_targets *report_targets_read(const struct report_ask *ask)
 {
-	struct report_targets *targets = aside_alloc(sizeof(*targets));
-	static struct aside aside;
+	struct report_targets *targets = shared_memory_alloc(sizeof(*targets));
+	static struct timed_call call;
+	struct time_limit limit;
 
 	if (!targets)
 		return NULL;
-	targets->ask = ask;
-	if (aside_run(&aside, child_run, targets, report_kernel_wait_ms(ask)))
+	if (timed_call_fork(&call))
+		timed_call_return(&call, child_run(targets, ask));
+	limit = report_kernel_limit(ask);
+	if (!timed_call_finish(&call, &limit))
 		return targets;
 	report_targets_free(targets);
 	return NULL;
@@ -74,7 +75,7 @@ struct report_targets *report_targets_read(const struct report_ask *ask)
 
 void report_targets_free(struct report_targets *targets)
 {
-	aside_free(targets, sizeof(*targets));
+	shared_memory_free(targets, sizeof(*targets));
 }
 
 bool report_targets_confirm(const struct report_targets *targets,

@@ -5,8 +5,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/clock.h"
-#include "lib/report/aside.h"
 #include "test/lib/tap.h"
 #include "tools/ctl/ctl_map.h"
 
@@ -317,42 +315,6 @@ static void test_words(void)
 	IS_STR(time_text(172800).text, "2 days", "days");
 }
 
-static void child_sets(void *shared)
-{
-	*(int *)shared = 7;
-}
-
-static void child_hangs(void *ctx)
-{
-	(void)ctx;
-	pause();
-}
-
-static void child_dies(void *ctx)
-{
-	(void)ctx;
-	_exit(0);
-}
-
-static void child_works(void *ctx)
-{
-	(void)ctx;
-	for (uint64_t end_ms = cm_clock_ms() + 400; cm_clock_ms() < end_ms;)
-		;
-}
-
-static void test_aside(void)
-{
-	int *shared = aside_alloc(sizeof(*shared));
-	struct aside aside = {.hanging = 0};
-
-	OK(aside_run(&aside, child_sets, shared, 20000) && *shared == 7, "a child answers");
-	OK(aside_run(&aside, child_works, NULL, 200), "one that is runnable gets more time");
-	OK(!aside_run(&aside, child_dies, NULL, 20000), "one that dies has not");
-	OK(!aside_run(&aside, child_hangs, NULL, 50), "one that hangs is not waited for");
-	aside_free(shared, sizeof(*shared));
-}
-
 int main(void)
 {
 	test_sample();
@@ -360,6 +322,5 @@ int main(void)
 	test_nonsense();
 	test_printed();
 	test_words();
-	test_aside();
 	return tap_done();
 }

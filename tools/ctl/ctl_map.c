@@ -8,8 +8,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/clock.h"
+#include "base/timed_call.h"
 #include "lib/daemon/ctl.h"
-#include "lib/report/aside.h"
 #include "lib/store/bdev.h"
 #include "tools/common/logdump_read.h"
 
@@ -46,12 +47,6 @@ static void dirty_add(struct map *map, uint32_t nr, uint32_t member, uint64_t co
 
 /* ---- from the log device, in a child ---- */
 
-struct marks_job {
-	const struct report_mirror *mirror;
-	struct map map;
-	bool is_done;
-};
-
 static int page_read(void *fd, uint64_t off, uint8_t *page)
 {
 	static uint8_t aligned[DISK_PAGE_BYTES] __attribute__((aligned(DISK_PAGE_BYTES)));
@@ -87,43 +82,45 @@ static int current_log_open(const struct report_mirror *mirror, int *fd, struct 
 }
 
 /* A page that is read while it is written is a fault, and says that all is marked. */
-static void marks_read(void *ctx)
+static int marks_read(const struct report_mirror *mirror, struct map *map)
 {
 	static struct logdump dump;
-	struct marks_job *job = ctx;
 	struct cm_errmsg err;
 	int fd, tries = 3;
 	struct logdump_dev dev = {.read = page_read, .ctx = &fd};
 
-	if (current_log_open(job->mirror, &fd, &err) || bdev_size(fd, &dev.size_bytes))
-		return;
+	if (current_log_open(mirror, &fd, &err) || bdev_size(fd, &dev.size_bytes))
+		return -EIO;
 	do {
 		logdump_free(&dump);
 		if (!tries-- || logdump_read(&dev, &dump, &err))
-			return;
+			return -EIO;
 	} while (dump.fault_count);
-	if (dump.kind != LOGDUMP_CLUSTERED || strcmp(dump.sb.uuid, job->mirror->uuid))
-		return;
+	if (dump.kind != LOGDUMP_CLUSTERED || strcmp(dump.sb.uuid, mirror->uuid))
+		return -EIO;
 	for (uint32_t slot = 0; slot < DISK_SLOTS_MAX; slot++)
-		if (member_of(job->mirror, dump.sb.slot[slot].nodeid) < job->mirror->member_count)
-			slot_add(&job->map, &dump.marks[slot],
-				 member_of(job->mirror, dump.sb.slot[slot].nodeid));
-	job->is_done = true;
+		if (member_of(mirror, dump.sb.slot[slot].nodeid) < mirror->member_count)
+			slot_add(map, &dump.marks[slot],
+				 member_of(mirror, dump.sb.slot[slot].nodeid));
+	return 0;
 }
 
 static void marks_add(struct map *map, const struct report_mirror *mirror)
 {
-	static struct aside aside;
-	struct marks_job *job = aside_alloc(sizeof(*job));
+	struct time_limit limit = {.end_ms = cm_clock_ms() + LOG_WAIT_MS, .allows_busy_node = true};
+	struct map *marked = shared_memory_alloc(sizeof(*marked));
+	static struct timed_call call;
 
-	if (job)
-		*job = (struct marks_job){.mirror = mirror, .map = *map};
-	if (job && aside_run(&aside, marks_read, job, LOG_WAIT_MS) && job->is_done)
-		*map = job->map;
+	if (marked && timed_call_fork(&call)) {
+		*marked = *map;
+		timed_call_return(&call, marks_read(mirror, marked));
+	}
+	if (marked && !timed_call_finish(&call, &limit))
+		*map = *marked;
 	else
 		(void)snprintf(map->why_no_marks, sizeof(map->why_no_marks),
 			       "Dirty regions are not shown: the log device cannot be read.");
-	aside_free(job, sizeof(*job));
+	shared_memory_free(marked, sizeof(*marked));
 }
 
 /* ---- from cmirrord ---- */
