@@ -1,26 +1,53 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* test_checks.c - when a check of the cluster view gets more time. */
+/* test_checks.c - the answers of the cluster view's checks arrive whole, beside one that hangs. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
 #include "daemons/clvmd/survey/checks.h"
 #include "test/lib/tap.h"
 
+#define ECHO_BYTES 100000	/* more than a pipe holds */
+
+static int echoes(const char *argument, json_t *answer)
+{
+	doc_set(answer, "echo", json_string(argument));
+	return -EIO;
+}
+
+static int hangs(const char *, json_t *)
+{
+	return pause();
+}
+
 int main(void)
 {
-	static const struct {
-		struct checks_load before, after;
-		bool waits;
-		const char *name;
-	} cases[] = {
-		{ { 5, 0, 0 }, { 5, 0, 0 }, true, "a daemon on a busy node" },
-		{ { 5, 0, 0 }, { 6, 0, 0 }, false, "a daemon on an idle node" },
-		{ { 5, 9, 0 }, { 5, 9, 0 }, true, "a busy node has not asked the PV yet" },
-		{ { 5, 9, 0 }, { 5, 9, 1 }, true, "or only just" },
-		{ { 5, 9, 1 }, { 5, 9, 1 }, false, "a PV that hangs on a busy node" },
-		{ { 5, 9, 0 }, { 6, 9, 0 }, false, "a suspended PV on an idle node" },
-		{ { 5, 9, 8 }, { 6, 10, 8 }, true, "a PV that serves others" },
-	};
+	static const char *const names[] = { "a", "b", "c", "d", "hung" };
+	char dir[] = "/tmp/test_checks.XXXXXX", path[64];
+	static struct checks checks = { .limit.end_ms = UINT64_MAX };
+	static char text[ECHO_BYTES + 1];
 
-	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++)
-		IS_INT(checks_are_crowded_out(cases[i].before, cases[i].after), cases[i].waits,
-		       "%s", cases[i].name);
+	(void)alarm(tap_hang_limit(60));
+	checks.lock_dir = mkdtemp(dir);
+	CM_ASSERT(checks.lock_dir);
+	memset(text, '\n', ECHO_BYTES);
+	for (size_t i = 0; i < 4; i++)
+		checks_add(&checks, names[i], echoes, text);
+	checks_add(&checks, "hung", hangs, NULL);
+	checks_start(&checks);
+	for (size_t i = 0; i < 4; i++)
+		OK(checks_result(&checks, names[i]) == -EIO &&
+		   doc_is(checks_answer(&checks, names[i]), "echo", text), "check %s", names[i]);
+	checks.limit.end_ms = 0;
+	IS_INT(checks_result(&checks, "hung"), -ETIMEDOUT, "one that hangs has no result");
+	timed_call_end(&checks.call);
+	json_decref(checks.answers);
+	for (size_t i = 0; i < CM_ARRAY_COUNT(names); i++) {
+		(void)snprintf(path, sizeof(path), "%s/%s.check", dir, names[i]);
+		(void)unlink(path);
+	}
+	(void)rmdir(dir);
 	return tap_done();
 }

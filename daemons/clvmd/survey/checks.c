@@ -5,28 +5,19 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <malloc.h>
-#include <poll.h>
 #include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/param.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "base/clock.h"
-#include "base/process.h"
-#include "base/sysfs.h"
 #include "lib/lvm/hung_devices.h"
 
 #define ANSWER_FD	3
-#define ANSWER_BYTES	65536
-#define LEAST_WAIT_MS	200U	/* in all: until the caller sleeps, a daemon may not get to run */
-#define BUSY_WAIT_MS	4000U
-#define BUSY_STEP_MS	500U
 #define STACK_BYTES	(256U << 10)
 
 struct check {
@@ -36,6 +27,8 @@ struct check {
 	pthread_t thread;
 	bool has_thread;
 };
+
+static FILE *answer_lines;	/* in the child, whose threads each write one line of JSON */
 
 void checks_add(struct checks *checks, const char *name, check_fn *fn, const char *argument)
 {
@@ -63,21 +56,22 @@ static void *check_run(void *ctx)
 	doc_set_text(answer, "name", check->name);
 	doc_set(answer, "result", json_integer(r));
 	text = json_dumps(answer, DOC_DUMP_FLAGS);
-	if (text)
-		(void)send(ANSWER_FD, text, strlen(text), MSG_NOSIGNAL);
+	if (text && fprintf(answer_lines, "%s\n", text) > 0)
+		(void)fflush(answer_lines);
 	free(text);
 	return NULL;
 }
 
-/* It keeps no descriptor of the worker, whose end clvmd waits for. */
-[[noreturn]] static void child_run(const struct checks *checks)
+static int child_run(const struct checks *checks)
 {
 	pthread_attr_t attr;
 	struct rlimit files;
 
-	if (getrlimit(RLIMIT_NOFILE, &files) ||
+	answer_lines = fdopen(ANSWER_FD, "w");
+	if (!answer_lines || getrlimit(RLIMIT_NOFILE, &files) ||
 	    pthread_attr_init(&attr) || pthread_attr_setstacksize(&attr, STACK_BYTES))
-		_exit(1);
+		return -ENOMEM;
+	(void)signal(SIGPIPE, SIG_IGN);	/* a late answer must not end the other checks */
 	files.rlim_cur = files.rlim_max;	/* two for each PV */
 	(void)setrlimit(RLIMIT_NOFILE, &files);
 	(void)mallopt(M_ARENA_MAX, 1);
@@ -88,101 +82,30 @@ static void *check_run(void *ctx)
 	for (struct check *check = checks->first; check; check = check->next)
 		if (check->has_thread)
 			(void)pthread_join(check->thread, NULL);
-	_exit(0);
+	return 0;
 }
 
 void checks_start(struct checks *checks)
 {
-	int fd[2];
-
 	checks->answers = json_object();
-	checks->fd = -1;
-	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fd))
-		return;
-	if (!process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT, fd[1]) }))
-		child_run(checks);
-	(void)close(fd[1]);
-	checks->fd = fd[0];
+	checks->limit.allows_busy_node = true;
+	checks->call.how = (struct process){ PROCESS_FDS(PROCESS_SILENT, TIMED_CALL_OUTPUT(0)) };
+	if (timed_call_fork(&checks->call))
+		timed_call_return(&checks->call, child_run(checks));
 }
 
-/* Two fields of a line of statistics, counted from 0. */
-static uint64_t fields_sum(char *line, unsigned int one, unsigned int other)
+/* Takes the complete lines that have arrived since the last time. */
+static void answers_parse(struct checks *checks)
 {
-	uint64_t sum = 0;
-	unsigned int nr = 0;
+	const char *text = checks->call.output[0].text, *end;
 
-	for (char *rest, *field = strtok_r(line, " ", &rest); field;
-	     field = strtok_r(NULL, " ", &rest), nr++)
-		if (nr == one || nr == other)
-			sum += strtoull(field, NULL, 10);
-	return sum;
-}
+	while (text && (end = strchr(text + checks->parsed_bytes, '\n'))) {
+		const char *line = text + checks->parsed_bytes;
+		json_t *answer = json_loadb(line, (size_t)(end - line), 0, NULL);
 
-static struct checks_load load_sample(dev_t disk)
-{
-	struct checks_load load = { 0, 0, 0 };
-	char line[512];
-
-	if (cm_sysfs_line(line, sizeof(line), "/proc/stat"))
-		load.idle = fields_sum(line, 4, 5);
-	if (disk && cm_sysfs_line(line, sizeof(line), "/sys/dev/block/%u:%u/stat", major(disk),
-				  minor(disk))) {
-		load.in_flight = fields_sum(strdupa(line), 8, 8);
-		load.completed = fields_sum(line, 0, 4);
+		doc_set(checks->answers, doc_text(answer, "name"), answer);
+		checks->parsed_bytes = (size_t)(end + 1 - text);
 	}
-	return load;
-}
-
-/* A disk that was asked nothing is not at fault while the check waits for a processor. */
-bool checks_are_crowded_out(struct checks_load before, struct checks_load after)
-{
-	return after.completed != before.completed ||
-	       (after.idle == before.idle && !(before.in_flight && after.in_flight));
-}
-
-/* A check that merely waits for its turn gets more time, and one that hangs does not. */
-static bool answer_await(struct checks *checks, dev_t disk)
-{
-	struct pollfd ready = { .fd = checks->fd, .events = POLLIN };
-
-	if (poll(&ready, 1, 0) > 0)
-		return true;
-	for (;;) {
-		struct checks_load before = load_sample(disk);
-		uint64_t now_ms = cm_clock_ms();
-		uint64_t end_ms = now_ms + LEAST_WAIT_MS - MIN(checks->waited_ms, LEAST_WAIT_MS);
-		uint64_t wait_ms = MAX(end_ms, checks->end_ms + checks->extra_ms) - now_ms;
-		int count = poll(&ready, 1, (int)wait_ms);
-
-		checks->waited_ms += cm_clock_ms() - now_ms;
-		if (count > 0)
-			return true;
-		if (checks->extra_ms >= BUSY_WAIT_MS || checks->has_hung)
-			return false;
-		/* After a short wait, an unchanged sample says nothing. */
-		if (wait_ms >= LEAST_WAIT_MS / 2 &&
-		    !checks_are_crowded_out(before, load_sample(disk))) {
-			checks->has_hung = true;
-			return false;
-		}
-		checks->extra_ms = cm_clock_ms() + BUSY_STEP_MS - checks->end_ms;
-	}
-}
-
-static bool answer_receive(struct checks *checks, dev_t disk)
-{
-	static char text[ANSWER_BYTES];
-	json_t *answer;
-	ssize_t bytes;
-
-	if (!answer_await(checks, disk))
-		return false;
-	bytes = recv(checks->fd, text, sizeof(text), 0);
-	if (bytes <= 0)
-		return false;
-	answer = json_loadb(text, (size_t)bytes, 0, NULL);
-	doc_set(checks->answers, doc_text(answer, "name"), answer);
-	return true;
 }
 
 json_t *checks_answer(const struct checks *checks, const char *name)
@@ -192,9 +115,12 @@ json_t *checks_answer(const struct checks *checks, const char *name)
 
 int checks_disk_result(struct checks *checks, const char *name, dev_t disk)
 {
-	while (!checks_answer(checks, name))
-		if (!answer_receive(checks, disk))
+	checks->limit.disk = disk;
+	while (!checks_answer(checks, name)) {
+		if (!timed_call_await(&checks->call, &checks->limit))
 			return -ETIMEDOUT;
+		answers_parse(checks);
+	}
 	return (int)json_integer_value(doc_get(checks_answer(checks, name), "result"));
 }
 

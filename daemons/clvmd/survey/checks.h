@@ -10,6 +10,7 @@
 
 #include <sys/types.h>
 
+#include "base/timed_call.h"
 #include "lib/report/overview/doc.h"
 
 /* Returns 0 or a negative code, and may add members to @answer. */
@@ -18,33 +19,21 @@ typedef int check_fn(const char *argument, json_t *answer);
 /* Zero at first, but for the first two members. For a process that ends soon: nothing is freed. */
 struct checks {
 	const char *lock_dir;
-	uint64_t end_ms;	/* of cm_clock_ms() */
+	struct time_limit limit;
 	struct check *first;
 	json_t *answers;
-	uint64_t waited_ms, extra_ms;
-	bool has_hung;
-	int fd;
+	struct timed_call call;
+	size_t parsed_bytes;	/* of its output */
 };
 
 /* @name is a file name. The strings are borrowed until checks_start(). */
 void checks_add(struct checks *checks, const char *name, check_fn *fn, const char *argument);
 void checks_start(struct checks *checks);
-/*
- * Returns the result of the check, or -ETIMEDOUT soon after the deadline. That moves by up to 4 s
- * while no processor is idle.
- */
+/* Returns the result of the check, or -ETIMEDOUT soon after the limit, which a busy node moves. */
 int checks_result(struct checks *checks, const char *name);
-/* It also moves while @disk completes other requests, but not while that holds one. */
+/* Does the same for a check that reads @disk, whose requests then count for node_is_busy(). */
 int checks_disk_result(struct checks *checks, const char *name, dev_t disk);
 /* After checks_result(). NULL if there is none. */
 json_t *checks_answer(const struct checks *checks, const char *name);
-
-struct checks_load {
-	uint64_t idle;			/* the time of all processors */
-	uint64_t completed, in_flight;	/* the requests of the disk, if there is one */
-};
-
-/* Does the load between two samples explain a missing answer? Pure. */
-bool checks_are_crowded_out(struct checks_load before, struct checks_load after);
 
 #endif

@@ -72,7 +72,8 @@ static struct report report;	/* too large for the stack */
 static void status_add(json_t *doc, struct checks *checks, const json_t *probes)
 {
 	const struct report_ask ask = { .socket = CMIRRORD_SOCKET, .is_brief = true,
-					.end_ms = checks->end_ms, .kernel_lock = INVENTORY_DIR };
+					.end_ms = checks->limit.end_ms,
+					.kernel_lock = INVENTORY_DIR };
 	struct cm_errmsg ignored;
 	int r = report_get(&ask, &report, &ignored);
 
@@ -89,7 +90,7 @@ static void status_add(json_t *doc, struct checks *checks, const json_t *probes)
 	r = r ? report_snapshots_recall(&report, CM_RUN_DIR, r) :
 		report_snapshots_read(&report, CM_RUN_DIR, 1);
 	CM_ASSERT(!r);	/* no memory, as in doc.h */
-	survey_volumes(doc, &report, checks->end_ms);
+	survey_volumes(doc, &report, checks->limit.end_ms);
 	survey_capacity(doc, &report, probes);
 	survey_sharing(doc, &report);
 	events_add(doc, &report);
@@ -108,7 +109,8 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	const json_t *probes = json_load_file(INVENTORY_PROBES, 0, NULL);
 	char *text;
 	uint64_t end_ms = strtoull(w->words ?: "", &text, 10), now_ms = cm_clock_ms();
-	struct checks checks = { INVENTORY_DIR, .end_ms = MAX(end_ms, now_ms + LEAST_WAIT_MS) };
+	struct checks checks = { INVENTORY_DIR,
+				 .limit.end_ms = MAX(end_ms, now_ms + LEAST_WAIT_MS) };
 	struct checks raid = checks;
 	bool is_clustered = !strcmp(text, " corosync");
 

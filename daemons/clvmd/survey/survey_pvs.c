@@ -94,8 +94,8 @@ static int removal_check(const char *both, json_t *answer)
 /* After vgreduce, a PV may be wiped or unmapped before the monitor has read the new metadata. */
 static void removed_excuse(json_t *failing, const json_t *probes, const struct checks *first)
 {
-	struct checks checks = { first->lock_dir, .end_ms = first->end_ms,
-				 .waited_ms = first->waited_ms };
+	struct checks checks = { first->lock_dir, .limit.end_ms = first->limit.end_ms,
+				 .limit.waited_ms = first->limit.waited_ms };
 	json_auto_t *arguments = json_array();
 
 	DOC_EACH_MEMBER(vg, failing) {
