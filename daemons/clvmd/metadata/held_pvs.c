@@ -6,17 +6,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/sysmacros.h>
-#include <unistd.h>
 
 #include "base/block_path.h"
 #include "base/clock.h"
-#include "base/process.h"
+#include "base/timed_call.h"
 #include "daemons/clvmd/metadata/late_writes.h"
 #include "lib/device/pv_binding.h"
 #include "lib/device/pv_mark.h"
 #include "lib/locking/pv_hold.h"
 #include "lib/lvm/hung_devices.h"
-#include "lib/lvm/reap.h"
 #include "lib/metadata/metadata_search.h"
 #include "lib/metadata/vgtext.h"
 #include "lib/mirror/vg_policy.h"
@@ -37,17 +35,17 @@ static bool is_absent(const char *text, const struct vgtext_pv *pv, uint32_t nr)
 /* The commit would then wait under the VG lock. A node without mirrors has not tried a write. */
 static bool writes_hang(const char *pv_uuid)
 {
+	struct time_limit limit = { cm_clock_ms() + WRITE_WAIT_MS, .allows_busy_node = true };
+	struct timed_call call = { .if_late = LATE_CHILD_GOES_ON };
 	struct pv_binding binding;
 	char path[BLOCK_PATH_BYTES];
-	pid_t pid;
 
 	if (!pv_binding_read(pv_key(pv_uuid), &binding))
 		return false;
 	block_path(binding.dev, path);
-	pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT) });
-	if (!pid)
-		_exit(pv_mark_write(path, pv_key(pv_uuid), 0) != 0);
-	return pid < 0 || !reap_until(pid, cm_clock_ms() + WRITE_WAIT_MS, &(int){ 0 });
+	if (timed_call_fork(&call))
+		timed_call_return(&call, pv_mark_write(path, pv_key(pv_uuid), 0) != 0);
+	return timed_call_finish(&call, &limit) < 0;
 }
 
 static bool may_have_holds(const char *text)
