@@ -8,9 +8,8 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "base/process.h"
+#include "base/timed_call.h"
 #include "daemons/clvmd/worker/work.h"
-#include "lib/lvm/reap.h"
 #include "lib/metadata/metadata_flush.h"
 #include "lib/metadata/pvlist.h"
 
@@ -44,7 +43,7 @@ static void *flush_run(void *arg)
 	return NULL;
 }
 
-[[noreturn]] static void child_main(const struct vgtext_pvs *pvs, uint64_t deadline_ms)
+static int child_main(const struct vgtext_pvs *pvs, uint64_t deadline_ms)
 {
 	struct flush *flush = calloc(pvs->count, sizeof(*flush));
 	bool has_failed = false;
@@ -52,7 +51,7 @@ static void *flush_run(void *arg)
 	struct timespec end;
 
 	if (!flush)
-		_exit(1);
+		return 1;
 	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++) {
 		if (!vgtext_pv_is_in_service(pv) || pvlist_is_suspended(pv->path))
 			continue;
@@ -67,20 +66,18 @@ static void *flush_run(void *arg)
 	for (uint32_t i = 0; i < count; i++)
 		has_failed |= pthread_clockjoin_np(flush[i].thread, NULL, CLOCK_MONOTONIC, &end) ||
 			      !flush[i].is_done;
-	_exit(has_failed);	/* a thread that hangs in the kernel stays, with its lock */
+	return has_failed;	/* a thread that hangs in the kernel stays, with its lock */
 }
 
 void timed_flush(const struct vgtext_pvs *pvs)
 {
-	uint64_t deadline_ms = cm_clock_ms() + WAIT_MS;
-	int status = 0;
-	pid_t pid;
+	struct timed_call call = { .how.name = "cm-flush", .if_late = LATE_CHILD_GOES_ON };
+	struct time_limit limit = { .end_ms = cm_clock_ms() + WAIT_MS };
 
 	if (!pvs)
 		return;
-	pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT), .name = "cm-flush" });
-	if (!pid)
-		child_main(pvs, deadline_ms);
-	if (pid < 0 || !reap_until(pid, deadline_ms, &status) || status)
+	if (timed_call_fork(&call))
+		timed_call_return(&call, child_main(pvs, limit.end_ms));
+	if (timed_call_finish(&call, &limit))
 		work_say("log the flush of a PV has failed or is late: continuing without it");
 }
