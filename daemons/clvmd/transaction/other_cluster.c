@@ -10,18 +10,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/file.h"
-#include "base/process.h"
+#include "base/timed_call.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/cluster/nodelist.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/liveness.h"
 #include "lib/device/pv_binding.h"
-#include "lib/lvm/reap.h"
 
 #define SILENCE_MS	20000U	/* four of the monitor's probes */
 #define LIMIT_MS	60000U	/* less than HOST_TIMEOUT_S */
@@ -34,7 +31,7 @@
 #define BOOT_DIGITS	16
 #define SILENT_FORMAT	"silent-%s-%016" PRIx64
 
-/* How a child exits. A lower number is the index of the outsider that has answered. */
+/* A child returns one of these, or the index of the outsider that has answered, which is lower. */
 enum outcome { OUTCOME_SILENT = DISK_SLOTS_MAX, OUTCOME_UNDECIDED, OUTCOME_FAILED };
 
 struct inquiry {
@@ -156,55 +153,44 @@ static int pv_ask(struct inquiry *inquiry, const struct mir_area *area)
 	return r;
 }
 
-static pid_t child_start(struct inquiry *inquiry, const struct mir_area *area)
-{
-	pid_t pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT),
-						   .orphan_signal = SIGKILL });
-
-	if (!pid)
-		_exit(pv_ask(inquiry, area));
-	return pid;
-}
-
-/* Returns the lowest outcome. */
-static int children_await(pid_t *pids, uint32_t count)
+/* Returns the lowest outcome. A child that has not answered, or has died, is undecided. */
+static int calls_await(struct timed_call *calls, uint32_t count)
 {
 	uint64_t end_ms = cm_clock_ms() + LIMIT_MS;
-	int outcome = OUTCOME_FAILED, status;
-	uint32_t left = count;
+	int outcome;
 
-	while (left && outcome >= OUTCOME_SILENT && cm_clock_ms() < end_ms) {
-		(void)poll(NULL, 0, POLL_MS);
-		for (uint32_t i = left; i--;) {
-			if (!reap_until(pids[i], 0, &status))
-				continue;
-			pids[i] = pids[--left];
-			outcome = MIN(outcome, WIFEXITED(status) ? WEXITSTATUS(status) :
-								   OUTCOME_UNDECIDED);
-			if (outcome == OUTCOME_SILENT)
-				end_ms = MIN(end_ms, cm_clock_ms() + OTHER_PVS_MS);
-		}
-	}
-	for (uint32_t i = 0; i < left; i++)
-		reap_kill(pids[i]);
-	return left ? MIN(outcome, OUTCOME_UNDECIDED) : outcome;
+	do {
+		outcome = OUTCOME_FAILED;
+		for (const struct timed_call *call = calls; call < calls + count; call++)
+			outcome = MIN(outcome, call->result < 0 ? OUTCOME_UNDECIDED : call->result);
+		if (outcome == OUTCOME_SILENT)
+			end_ms = MIN(end_ms, cm_clock_ms() + OTHER_PVS_MS);
+	} while (outcome >= OUTCOME_SILENT && timed_calls_await(calls, count, end_ms));
+	return outcome;
 }
 
 static int inquiry_run(struct inquiry *inquiry, const struct mir *mir)
 {
-	pid_t pids[MIR_LOGS_MAX];
+	struct timed_call calls[MIR_LOGS_MAX];
+	bool are_started = true;
 	uint32_t count = 0;
+	int outcome;
 
-	for (uint32_t i = 0; i < mir->log_count; i++) {
+	for (uint32_t i = 0; are_started && i < mir->log_count; i++) {
 		const struct mir_area *area = mir->log_copy[i].seg->area;
 
 		if (area->is_missing)
 			continue;
-		pids[count] = child_start(inquiry, area);
-		if (pids[count++] < 0)
-			return OUTCOME_UNDECIDED;
+		calls[count] = (struct timed_call){ .how.orphan_signal = SIGKILL,
+						    .if_late = LATE_CHILD_AWAITED };
+		if (timed_call_fork(&calls[count]))
+			timed_call_return(&calls[count], pv_ask(inquiry, area));
+		are_started = calls[count++].is_pending;
 	}
-	return children_await(pids, count);
+	outcome = are_started ? calls_await(calls, count) : OUTCOME_UNDECIDED;
+	for (uint32_t i = 0; i < count; i++)
+		timed_call_end(&calls[i]);
+	return outcome;
 }
 
 int other_cluster_check(const struct mir *mir, const struct cmq_outsiders *outsiders,
