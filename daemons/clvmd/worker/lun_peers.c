@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,12 +12,11 @@
 #include <sys/param.h>
 #include <sys/random.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/block_path.h"
 #include "base/clock.h"
-#include "base/process.h"
+#include "base/timed_call.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "lib/cluster/clu.h"
 #include "lib/daemon/cluster_request.h"
@@ -27,7 +25,6 @@
 #include "lib/device/block_stack.h"
 #include "lib/device/lun_rules.h"
 #include "lib/device/pv_mark.h"
-#include "lib/lvm/reap.h"
 
 #define BATCH_MAX	8U	/* questions that fit into a request */
 #define MARK_WAIT_MS	4000U
@@ -46,28 +43,10 @@ static void claim_path(const char *vg, char path[PATH_MAX])
 	(void)snprintf(path, PATH_MAX, PV_BINDING_DIR "/claim-%s", basename(vg));
 }
 
-/* ---- marks, each in a child because its device may hang ---- */
-
-static pid_t mark_start(int (*fn)(const char *path, uint64_t key, uint64_t mark), const char *path,
-			uint64_t key, uint64_t mark)
+/* Each mark is written or read in a timed call, and those of a batch share this limit. */
+static struct time_limit marks_limit(void)
 {
-	pid_t pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT) });
-
-	if (pid)
-		return pid;
-	_exit(-fn(path, key, mark));
-}
-
-static int mark_wait(pid_t pid, uint64_t end_ms)
-{
-	int status;
-
-	if (pid <= 0)
-		return -ECHILD;
-	if (reap_until(pid, end_ms, &status))
-		return WIFEXITED(status) ? -WEXITSTATUS(status) : -EIO;
-	(void)kill(pid, SIGKILL);
-	return -ETIMEDOUT;
+	return (struct time_limit){ cm_clock_ms() + MARK_WAIT_MS, .allows_busy_node = true };
 }
 
 /* ---- on every node ---- */
@@ -76,7 +55,7 @@ struct answer {
 	uint64_t key, wwid, is_named;
 	struct pv_binding binding;
 	bool needs_mark;
-	pid_t writer;
+	struct timed_call writer;
 	uint32_t facts;
 };
 
@@ -119,15 +98,16 @@ static void answer_begin(struct answer *answer, uint64_t lockspace, uint64_t mar
 	/* Also for another WWID, because two gateways may export one LUN. */
 	answer->needs_mark = true;
 	block_path(binding->dev, path);
-	if (lun_id_read(binding->dev, &now) && lun_id_equal(&now, &binding->lun))
-		answer->writer = mark_start(pv_mark_write, path, answer->key, mark);
+	if (lun_id_read(binding->dev, &now) && lun_id_equal(&now, &binding->lun) &&
+	    timed_call_fork(&answer->writer))
+		timed_call_return(&answer->writer, pv_mark_write(path, answer->key, mark));
 }
 
 /* A node that cannot show its LUN either objects, or has to prove it again before it uses it. */
-static int answer_end(struct answer *answer, uint64_t end_ms)
+static int answer_end(struct answer *answer, struct time_limit *limit)
 {
 	struct pv_binding *binding = &answer->binding, now;
-	int r = mark_wait(answer->writer, end_ms);
+	int r = timed_call_finish(&answer->writer, limit);
 
 	if (!answer->needs_mark)
 		return 0;
@@ -165,7 +145,8 @@ static bool number_take(const char **text, uint64_t *number)
 static int identity_reply(struct work *w, struct cm_errmsg *err)
 {
 	struct answer answers[BATCH_MAX] = { { 0 } }, *end = answers;
-	uint64_t ticket, mark, end_ms;
+	struct time_limit limit;
+	uint64_t ticket, mark;
 	const char *at = w->action;
 	struct claim claim;
 	int r = 0;
@@ -186,9 +167,9 @@ static int identity_reply(struct work *w, struct cm_errmsg *err)
 		*w->note = claim.ticket < ticket ? CLAIM_LOWER : CLAIM_HIGHER;
 	for (struct answer *answer = answers; answer < end; answer++)
 		answer_begin(answer, vg_lockspace_instance(w->words), mark);
-	end_ms = cm_clock_ms() + MARK_WAIT_MS;
+	limit = marks_limit();
 	for (struct answer *answer = answers; !r && answer < end; answer++) {
-		r = answer_end(answer, end_ms);
+		r = answer_end(answer, &limit);
 		(void)snprintf(w->note + strlen(w->note), sizeof(w->note) - strlen(w->note), "%x,",
 			       answer->facts);
 	}
@@ -247,16 +228,16 @@ static void on_reply(void *ctx, const char *key, const char *value)
 static void marks_find(const struct batch *batch, uint64_t mark)
 {
 	struct lun_question *questions = batch->questions;
-	pid_t reader[BATCH_MAX] = { 0 };
-	uint64_t end_ms;
+	struct timed_call reader[BATCH_MAX] = {};
+	struct time_limit limit;
 
 	for (size_t i = 0; i < batch->count; i++)
-		if (questions[i].facts & LUN_PEER_MARKS)
-			reader[i] = mark_start(pv_mark_find, questions[i].path, questions[i].key,
-					       mark);
-	end_ms = cm_clock_ms() + MARK_WAIT_MS;
+		if ((questions[i].facts & LUN_PEER_MARKS) && timed_call_fork(&reader[i]))
+			timed_call_return(&reader[i],
+					  pv_mark_find(questions[i].path, questions[i].key, mark));
+	limit = marks_limit();
 	for (size_t i = 0; i < batch->count; i++) {
-		int r = reader[i] ? mark_wait(reader[i], end_ms) : -ENOMSG;
+		int r = reader[i].was_started ? timed_call_finish(&reader[i], &limit) : -ENOMSG;
 
 		if (!r)
 			questions[i].facts |= LUN_PEER_SAME;
