@@ -20,12 +20,10 @@
 #define LVM_PATH "/usr/sbin/lvm"
 #endif
 
-#define LVM_CMD_OUT_MAX	(64u << 20)	/* bytes of output or text taken */
-
 /*
  * Run `lvm ARGS...` (@argv ends with NULL; argv[0] is "lvm") with stdin from /dev/null.
  *
- * @timeout_s  then the child is killed, and left behind if it hangs (reap.h)
+ * @timeout_s  then the child is killed, and left behind if it hangs (timed_call.h)
  * @out        its stdout, NUL-terminated, free() it; NULL when not wanted
  *
  * Returns 0 when lvm exited with 0; -EIO with the cause from its stderr in @err when it did not;

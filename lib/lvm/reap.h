@@ -11,12 +11,5 @@
 
 /* Returns whether @pid has ended by @deadline_ms (cm_clock_ms()). @status may be NULL. */
 bool reap_until(pid_t pid, uint64_t deadline_ms, int *status);
-/* Kills @pid and waits a second for it. If it is still there, it counts as hung. */
-void reap_kill(pid_t pid);
-
-/* Is a killed child still there? A caller that polls must not add another one each time. */
-bool reap_has_hung(void);
-/* Waits, without a limit, until none is. The caller must hold nothing that a recovery needs. */
-void reap_hung_wait(void);
 
 #endif

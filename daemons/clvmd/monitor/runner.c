@@ -21,10 +21,10 @@
 #include "base/clock.h"
 #include "base/hash.h"
 #include "base/process.h"
+#include "base/timed_call.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "lib/daemon/memlock.h"
 #include "lib/device/dmdev.h"
-#include "lib/lvm/reap.h"
 
 #define SIG_REPEAT	SIGURG
 #define REPEAT_WAIT_S	30
@@ -183,7 +183,7 @@ static void urgency_drop(void)
 		child_repeat(run);
 	end.result = kinds[run->job->kind].run(run);
 	end.note = run->note;
-	reap_hung_wait();	/* or each run would add a hung LVM */
+	timed_calls_await_killed();	/* or each run would add a hung LVM */
 	report_send(&end);
 	dmdev_udev_wait(&run->cookie);
 	_exit(0);

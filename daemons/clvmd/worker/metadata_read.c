@@ -14,6 +14,7 @@
 
 #include "base/clock.h"
 #include "base/process.h"
+#include "base/timed_call.h"
 #include "daemons/clvmd/worker/vg_devices.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/locking/lvmlockd.h"
@@ -103,7 +104,7 @@ static int source_read(const struct request *request, char **text, struct cm_err
 	if (fwrite(&reply, sizeof(reply), 1, out) == 1 && !reply.code)
 		(void)fputs(text, out);
 	(void)fclose(out);
-	reap_hung_wait();
+	timed_calls_await_killed();
 	_exit(0);
 }
 

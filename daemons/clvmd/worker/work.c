@@ -13,6 +13,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "base/timed_call.h"
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/metadata_read.h"
 #include "daemons/clvmd/worker/origin_lock.h"
@@ -22,7 +23,6 @@
 #include "lib/device/dmdev.h"
 #include "lib/device/private_name.h"
 #include "lib/locking/lvmlockd.h"
-#include "lib/lvm/reap.h"
 #include "lib/metadata/move.h"
 #include "lib/metadata/transaction.h"
 #include "lib/mirror/extent_map.h"
@@ -273,7 +273,7 @@ int work_main(const struct work_ops *ops, int argc, char **argv)
 	transaction_notify();
 	/* Periodic work is not restarted while its worker lives. Recovery needs the other kinds. */
 	if (!ops->go && !ops->run && !ops->is_recovery)
-		reap_hung_wait();
+		timed_calls_await_killed();
 	for_each_work(each, &w) {
 		mir_free(each->mir);
 		vgtext_pvs_free(each->pvs);
