@@ -7,19 +7,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <libdevmapper.h>
 
 #include "base/clock.h"
-#include "base/process.h"
 #include "base/timed_call.h"
 #include "daemons/clvmd/worker/vg_devices.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_cmd.h"
-#include "lib/lvm/reap.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
@@ -87,14 +84,14 @@ static int source_read(const struct request *request, char **text, struct cm_err
 	return r;
 }
 
-[[noreturn]] static void child_main(const struct request *request)
+static int child_main(const struct request *request)
 {
 	FILE *out = fdopen(REPLY_FD, "w");
 	struct reply reply;
 	char *text = NULL;
 
 	if (!out)
-		_exit(1);
+		return -ENOMEM;
 	memset(&reply, 0, sizeof(reply));
 	reply.code = source_read(request, &text, &reply.err);
 	if (!reply.code && request->source != METADATA_CACHE)
@@ -105,22 +102,16 @@ static int source_read(const struct request *request, char **text, struct cm_err
 		(void)fputs(text, out);
 	(void)fclose(out);
 	timed_calls_await_killed();
-	_exit(0);
+	return 0;
 }
 
-static int receive(int fd, void *buf, size_t bytes)
+/* Copies the head of the reply, and returns whether its text has arrived too. */
+static bool reply_is_complete(const struct timed_call_output *output, struct reply *reply)
 {
-	for (size_t done = 0; done < bytes;) {
-		ssize_t got = recv(fd, (char *)buf + done, bytes - done, 0);
-
-		if (got > 0)
-			done += (size_t)got;
-		else if (!got)
-			return -ECHILD;
-		else if (errno != EINTR)
-			return errno == EAGAIN ? -ETIMEDOUT : -errno;
-	}
-	return 0;
+	if (output->bytes < sizeof(*reply))
+		return false;
+	memcpy(reply, output->text, sizeof(*reply));
+	return output->bytes - sizeof(*reply) >= reply->text_bytes;
 }
 
 static int explain(int r, const char *vg, struct cm_errmsg *err)
@@ -136,29 +127,21 @@ static int explain(int r, const char *vg, struct cm_errmsg *err)
 	return r;
 }
 
-static int reply_read(int fd, const char *vg, char **text, struct cm_errmsg *err)
+/* Does not wait for the end of the child, which stays as long as an LVM that it has killed. */
+static int reply_read(struct timed_call *call, const char *vg, char **text, struct cm_errmsg *err)
 {
-	const struct timeval limit = { .tv_sec = TIMEOUT_S };
-	struct reply reply = { .code = 0 };
-	char *buf;
-	int r;
+	struct time_limit limit = { .end_ms = cm_clock_ms() + TIMEOUT_S * 1000ULL };
+	struct reply reply;
 
-	(void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
-	r = receive(fd, &reply, sizeof(reply));
-	if (r)
-		return explain(r, vg, err);
+	while (!reply_is_complete(call->output, &reply))
+		if (!timed_call_await(call, &limit))
+			return explain(call->result ?: -ECHILD, vg, err);
 	if (reply.code) {
 		*err = reply.err;
 		return reply.code;
 	}
-	buf = calloc(1, reply.text_bytes + 1);
-	r = buf ? receive(fd, buf, reply.text_bytes) : -ENOMEM;
-	if (r) {
-		free(buf);
-		return explain(r, vg, err);
-	}
-	*text = buf;
-	return 0;
+	*text = strdup(call->output[0].text + sizeof(reply));
+	return *text ? 0 : explain(-ENOMEM, vg, err);
 }
 
 /* @command: F_OFD_GETLK finds a free byte, and F_OFD_SETLK takes it. */
@@ -177,23 +160,22 @@ static bool hung_slot(int hung_fd, int command)
 static int child_read(const struct request *request, int hung_fd, char **text,
 		      struct cm_errmsg *err)
 {
-	const char *vg = request->vg;
-	int r, pair[2];
-	pid_t pid;
+	struct timed_call call = {
+		.how = { PROCESS_FDS(PROCESS_SILENT, TIMED_CALL_OUTPUT(0), hung_fd),
+			 .name = "cm-metadata" },
+		.if_late = LATE_CHILD_GOES_ON,
+	};
+	int r;
 
-	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair))
-		return explain(-errno, vg, err);
 	dm_lib_release();	/* it caches a descriptor that the child closes */
-	pid = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT, pair[1], hung_fd),
-					     .name = "cm-metadata" });
-	if (!pid)
-		child_main(request);
-	r = pid < 0 ? -errno : 0;
-	(void)close(pair[1]);
-	r = r ? explain(r, vg, err) : reply_read(pair[0], vg, text, err);
-	(void)close(pair[0]);
-	if (pid > 0 && !reap_until(pid, cm_clock_ms() + EXIT_WAIT_MS, NULL))
+	if (timed_call_fork(&call))
+		timed_call_return(&call, child_main(request));
+	r = reply_read(&call, request->vg, text, err);
+	(void)timed_call_finish(&call,
+				&(struct time_limit){ .end_ms = cm_clock_ms() + EXIT_WAIT_MS });
+	if (call.left_pid)
 		(void)hung_slot(hung_fd, F_OFD_SETLK);
+	free(call.output[0].text);
 	return r;
 }
 
