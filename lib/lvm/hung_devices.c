@@ -18,8 +18,7 @@
 #include "base/clock.h"
 #include "base/dev_number.h"
 #include "base/file.h"
-#include "base/process.h"
-#include "lib/lvm/reap.h"
+#include "base/timed_call.h"
 
 /* An entry is a symbolic link from MAJOR:MINOR to "HIDE_MS KNOWN_MS EXPIRY_MS". */
 #define HUNG_DIR	CM_RUN_DIR "/hung"
@@ -189,7 +188,7 @@ static uint32_t due_list(const char *path, dev_t dev[COVERS_MAX])
 	return count;
 }
 
-[[noreturn]] static void probes_run(const dev_t *dev, uint32_t count)
+static int probes_run(const dev_t *dev, uint32_t count)
 {
 	_Alignas(PROBE_BYTES) char block[PROBE_BYTES];
 
@@ -201,7 +200,7 @@ static uint32_t due_list(const char *path, dev_t dev[COVERS_MAX])
 		(void)!read(fd, block, sizeof(block));
 		(void)close(fd);
 	}
-	_exit(0);
+	return 0;
 }
 
 static bool is_any_listed(const dev_t *dev, uint32_t count)
@@ -213,21 +212,20 @@ static bool is_any_listed(const dev_t *dev, uint32_t count)
 
 void hung_devices_probe(const char *path)
 {
+	struct timed_call call = { .how.name = "cm-pv-probe", .if_late = LATE_CHILD_GOES_ON };
 	uint64_t end_ms = cm_clock_ms() + LISTING_MS;
 	dev_t dev[COVERS_MAX];
 	uint32_t count;
-	pid_t pid;
 
 	if (are_probes_disabled || has_mode("read"))
 		return;
 	count = due_list(path, dev);
-	pid = count ? process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT),
-						     .name = "cm-pv-probe" }) : -1;
-	if (!pid)
-		probes_run(dev, count);
-	while (pid > 0 && !reap_until(pid, cm_clock_ms() + POLL_MS, NULL) &&
+	if (count && timed_call_fork(&call))
+		timed_call_return(&call, probes_run(dev, count));
+	while (call.is_pending && !timed_calls_await(&call, 1, cm_clock_ms() + POLL_MS) &&
 	       !is_any_listed(dev, count) && cm_clock_ms() < end_ms)
 		;
+	timed_call_end(&call);
 }
 
 void hung_devices_mode_set(enum hung_mode mode)
