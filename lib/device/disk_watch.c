@@ -5,11 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/clock.h"
-#include "base/process.h"
 #include "base/sysfs.h"
 #include "lib/device/device_filter.h"
 #include "lib/device/multipath.h"
@@ -43,17 +40,17 @@ void disk_watch_start(struct disk_watch *watch, bool (*is_left_out)(const void *
 	hung_devices_mode_set(HUNG_READ_ALL);
 	filter = device_filter_load();
 	for (char **dir = all.gl_pathv; *dir && watch->count < DISK_WATCH_MAX; dir++) {
-		pid_t reader;
+		struct timed_call reader = {};
 
 		(void)snprintf(path, sizeof(path), "/dev/%s", basename(*dir));
 		if (!may_be_pv(*dir) || stat(path, &st) ||
 		    (is_left_out && is_left_out(ctx, st.st_rdev)) ||
 		    !device_filter_accepts(filter, path))
 			continue;
-		reader = process_fork((struct process){ PROCESS_FDS(PROCESS_SILENT) });
-		if (!reader)
-			_exit(pvdev_uuid(path, uuid) || !strstr(watch->known_pvs ?: "", uuid));
-		if (reader < 0)
+		if (timed_call_fork(&reader))
+			timed_call_return(&reader, pvdev_uuid(path, uuid) ||
+						   !strstr(watch->known_pvs ?: "", uuid));
+		if (!reader.is_pending)
 			continue;
 		watch->disk[watch->count++] = (struct watched_disk){
 			.dev = st.st_rdev, .reader = reader,
@@ -67,11 +64,9 @@ void disk_watch_start(struct disk_watch *watch, bool (*is_left_out)(const void *
 void disk_watch_collect(struct disk_watch *watch)
 {
 	for (uint32_t i = watch->count; i--;) {
-		int status = -1;
-
-		if (!waitpid(watch->disk[i].reader, &status, WNOHANG))
+		if (!timed_calls_await(&watch->disk[i].reader, 1, 0))
 			continue;
-		watch->has_known_pv |= !status;
+		watch->has_known_pv |= !watch->disk[i].reader.result;
 		if (watch->disk[i].ours_ms <= cm_clock_ms())
 			hung_device_clear(watch->disk[i].dev);
 		watch->disk[i] = watch->disk[--watch->count];

@@ -9,6 +9,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "base/timed_call.h"
+
 #define DISK_WATCH_MAX 1024U
 
 struct disk_watch {
@@ -17,7 +19,7 @@ struct disk_watch {
 	uint32_t count;		/* of those that have not answered */
 	struct watched_disk {
 		dev_t dev;
-		pid_t reader;
+		struct timed_call reader;
 		uint64_t ours_ms;	/* another's entry may be there for writes that hang */
 	} disk[DISK_WATCH_MAX];
 };
