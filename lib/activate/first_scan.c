@@ -13,12 +13,11 @@
 
 #include "base/clock.h"
 #include "base/file.h"
-#include "base/process.h"
+#include "base/timed_call.h"
 #include "lib/daemon/file_lock.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/disk_watch.h"
 #include "lib/lvm/hung_devices.h"
-#include "lib/lvm/reap.h"
 
 #define FILE_PREFIX	CM_STATE_DIR "/deadline-"	/* lines: the seconds, then PV UUIDs */
 #define ROUND_MS	200
@@ -105,22 +104,19 @@ void first_scan_prepare(void)
 {
 	char *known_pvs = NULL;
 	uint64_t deadline_ms = deadlines_recall(&known_pvs);
-	int listed[2];
+	struct time_limit limit = { .end_ms = cm_clock_ms() + START_MS };
+	struct timed_call call = {
+		.how = { PROCESS_FDS(PROCESS_NULL, TIMED_CALL_OUTPUT(0), PROCESS_NULL),
+			 .name = "cm-disk-watch" },
+		.if_late = LATE_CHILD_GOES_ON,
+	};
 
-	if ((deadline_ms || hung_devices_review()) && !pipe2(listed, O_CLOEXEC)) {
-		pid_t pid = process_fork((struct process){
-			PROCESS_FDS(PROCESS_NULL, listed[1], PROCESS_NULL),
-			.name = "cm-disk-watch" });
-
-		if (!pid && !daemon(0, 1))
+	if ((deadline_ms || hung_devices_review()) && timed_call_fork(&call)) {
+		if (!daemon(0, 1))
 			watch_run(known_pvs, deadline_ms);
-		if (!pid)
-			_exit(0);
-		(void)close(listed[1]);
-		(void)poll(&(struct pollfd){ .fd = listed[0], .events = POLLIN }, 1, START_MS);
-		(void)close(listed[0]);
-		if (pid > 0)
-			(void)reap_until(pid, cm_clock_ms() + START_MS, &(int){ 0 });
+		timed_call_return(&call, 0);
 	}
+	(void)timed_call_finish(&call, &limit);
+	free(call.output[0].text);
 	free(known_pvs);
 }
