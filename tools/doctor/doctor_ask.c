@@ -2,28 +2,18 @@
 #include "tools/doctor/doctor_ask.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 #include "base/err.h"
-#include "base/process.h"
+#include "base/timed_call.h"
 
 #define SYSTEM_PATH	"/usr/sbin:/usr/bin:/sbin:/bin"	/* cron's PATH has no sbin */
-#define STEP_MS		20	/* between two looks for a child that has closed its pipe */
-#define READ_BYTES	65536u
-
-struct asker {
-	pid_t pid;	/* 0: it is over */
-	int fd;		/* -1: all is read */
-	size_t len;
-	struct answer *answer;
-};
 
 /* ---- the child ---- */
 
@@ -56,106 +46,61 @@ static int child_run(const struct question *question)
 
 /* ---- the parent ---- */
 
-static void asker_start(struct asker *asker, const struct question *question, struct answer *answer)
+/* Ends @call, and takes over its output. */
+static struct answer answer_take(struct timed_call *call)
 {
-	int fd[2] = { -1, -1 };
-	pid_t pid = pipe2(fd, O_CLOEXEC) ? -1 : process_fork((struct process){
-		PROCESS_FDS(PROCESS_NULL, fd[1], fd[1]), .orphan_signal = SIGKILL });
+	struct answer answer = { .status = 1 };
 
-	if (!pid)
-		_exit(child_run(question));
-	*answer = (struct answer){ .status = 1 };
-	if (pid < 0 && asprintf(&answer->text, "cannot start a process: "
-				"%s", cm_strerror(-errno)) < 0)
-		answer->text = NULL;
-	*asker = (struct asker){ pid < 0 ? 0 : pid, pid < 0 ? -1 : fd[0], 0, answer };
-	if (fd[1] >= 0)
-		close(fd[1]);
-	if (fd[0] >= 0 && pid < 0)
-		close(fd[0]);
-}
-
-/* Not waited for: it may sleep where no signal reaches it. */
-static void asker_drop(struct asker *asker, int status)
-{
-	kill(asker->pid, SIGKILL);
-	if (asker->fd >= 0)
-		close(asker->fd);
-	free(asker->answer->text);
-	*asker->answer = (struct answer){ .status = status };
-	asker->pid = 0;
-	asker->fd = -1;
-}
-
-static void asker_read(struct asker *asker)
-{
-	char *text = asker->len > ASK_TEXT_MAX ? NULL :
-		     realloc(asker->answer->text, asker->len + READ_BYTES + 1);
-	ssize_t got;
-
-	if (!text) {
-		asker_drop(asker, 1);
-		return;
+	timed_call_end(call);
+	if (call->result >= 0 || call->result == -ECHILD) {
+		answer.status = WIFEXITED(call->status) ? WEXITSTATUS(call->status) :
+							  128 + WTERMSIG(call->status);
+		answer.text = call->output[0].text;
+		return answer;
 	}
-	asker->answer->text = text;
-	got = read(asker->fd, text + asker->len, READ_BYTES);
-	asker->len += got > 0 ? (size_t)got : 0;
-	text[asker->len] = '\0';
-	if (got > 0 || (got < 0 && errno == EINTR))
-		return;
-	close(asker->fd);
-	asker->fd = -1;
+	free(call->output[0].text);
+	if (call->result == -ETIMEDOUT)
+		answer.status = ASK_STUCK;
+	else if (!call->left_pid && asprintf(&answer.text, "cannot start a process: %s",
+					     cm_strerror(call->result)) < 0)
+		answer.text = NULL;
+	return answer;
 }
 
-static void asker_reap(struct asker *asker)
+static size_t pending_count(const struct timed_call *calls, size_t count)
 {
-	int status;
+	size_t pending = 0;
 
-	if (waitpid(asker->pid, &status, WNOHANG) != asker->pid)
-		return;
-	asker->answer->status = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-	asker->pid = 0;
-}
-
-/* Returns how many are not over. */
-static size_t askers_step(struct asker *asker, size_t count)
-{
-	struct pollfd fds[ASK_COUNT_MAX];
-	size_t i, left = 0;
-
-	for (i = 0; i < count; i++)
-		fds[i] = (struct pollfd){ .fd = asker[i].fd, .events = POLLIN };
-	(void)poll(fds, count, STEP_MS);
-	for (i = 0; i < count; i++) {
-		if (fds[i].revents)
-			asker_read(&asker[i]);
-		if (asker[i].pid && asker[i].fd < 0)
-			asker_reap(&asker[i]);
-		left += !!asker[i].pid;
-	}
-	return left;
+	for (size_t i = 0; i < count; i++)
+		pending += calls[i].is_pending;
+	return pending;
 }
 
 void ask_all(const struct question *question, struct answer *answer, size_t count,
 	     unsigned int patience_ms)
 {
-	struct asker asker[ASK_COUNT_MAX];
-	uint64_t begun_ms, ended_ms, now_ms;
-	size_t i, left = count, before;
+	const struct process how = {
+		PROCESS_FDS(PROCESS_NULL, TIMED_CALL_OUTPUT(0), TIMED_CALL_OUTPUT(0)),
+		.orphan_signal = SIGKILL,
+	};
+	struct timed_call calls[TIMED_CALLS_MAX];
+	uint64_t end_ms, latest_ms;
+	size_t pending = count;
 
-	CM_ASSERT(count <= ASK_COUNT_MAX);
+	CM_ASSERT(count <= TIMED_CALLS_MAX);
 	(void)signal(SIGCHLD, SIG_DFL);	/* ignored, by whoever started us, it leaves no status */
-	for (i = 0; i < count; i++)
-		asker_start(&asker[i], &question[i], &answer[i]);
-	begun_ms = ended_ms = now_ms = cm_clock_ms();
-	while (left && now_ms - ended_ms < patience_ms && now_ms - begun_ms < 3ull * patience_ms) {
-		before = left;
-		left = askers_step(asker, count);
-		now_ms = cm_clock_ms();
-		if (left < before)
-			ended_ms = now_ms;
+	for (size_t i = 0; i < count; i++) {
+		calls[i] = (struct timed_call){ .how = how };
+		if (timed_call_fork(&calls[i]))
+			timed_call_return(&calls[i], child_run(&question[i]));
 	}
-	for (i = 0; i < count; i++)
-		if (asker[i].pid)
-			asker_drop(&asker[i], ASK_STUCK);
+	end_ms = cm_clock_ms() + patience_ms;
+	latest_ms = end_ms + 2ULL * patience_ms;
+	while (timed_calls_await(calls, count, end_ms)) {
+		if (pending_count(calls, count) < pending)
+			end_ms = MIN(cm_clock_ms() + patience_ms, latest_ms);
+		pending = pending_count(calls, count);
+	}
+	for (size_t i = 0; i < count; i++)
+		answer[i] = answer_take(&calls[i]);
 }
