@@ -12,7 +12,7 @@
 #define VG_QUESTION_S		8
 
 /*
- * Sends one of the texts of daemons/clvmd/loop/host_request.h. @line, unless it is NULL, gets the
+ * Sends one of the texts of daemons/clvmd/loop/host_request.c. @line, unless it is NULL, gets the
  * keys node, nodeid, code and text of each node, in this order. Returns as ctl_client_call().
  */
 int cluster_request(int timeout_s, ctl_line_fn *line, void *ctx, struct cm_errmsg *err,

@@ -9,7 +9,7 @@
 #include "lib/daemon/command_queue.h"
 #include "lib/daemon/lg.h"
 
-#define TIMEOUT_MS	45000U
+#define USUAL_S		45U
 #define SENT_MAX	COMMAND_QUEUE_RUNNING	/* of one verb, by this node */
 #define RESENDS_MAX	20U	/* one in each tick */
 #define HUNG_MAX	8U	/* workers of one verb; then it is refused */
@@ -23,13 +23,56 @@ static void text_set(struct cvw_msg *msg, int code, const char *text)
 			*c = ' ';
 }
 
-static uint64_t timeout_ms(const char *text)
+/* A request takes the first row that matches it. The comments give its words and its worker. */
+static const struct request_kind {
+	const char *verb;
+	const char *second_word;	/* NULL matches any */
+	uint32_t limit_s;
+} kinds[] = {
+	{ "checkpoint-seen", "0:0", CHECKPOINT_ASK_S },	/* VG_UUID 0:0: checkpoint_peers.c */
+	{ "checkpoint-seen", NULL, CHECKPOINT_TELL_S },	/* VG_UUID CHECKPOINT: the same */
+	{ "confirm-off", NULL, USUAL_S },		/* NODEID: work_confirm.c */
+	{ "copy-query", NULL, USUAL_S },		/* DM_UUID ACTION: work_leg_change.c */
+	{ "heal-yield", NULL, USUAL_S },		/* VG [DM_UUID]: heal_pause.c */
+	{ "late-writes", NULL, USUAL_S },		/* VG PV_UUID: late_writes.c */
+	{ "leg-change", NULL, USUAL_S },		/* DM_UUID ACTION: work_leg_change.c */
+	{ "lv-open", NULL, USUAL_S },			/* DM_UUID: snapshot_kind.c */
+	{ "lv-use", NULL, USUAL_S },			/* DM_UUID: work_command.c */
+	{ "lv-witness", NULL, USUAL_S },		/* LV VERSION: lv_witness.c */
+	{ "metadata-seen", NULL, USUAL_S },		/* VG VERSION: metadata_peers.c */
+	{ "origin-trim", NULL, USUAL_S },	/* DM_UUID SNAPSHOT_DM_UUID: snapshot_trim.c */
+	{ "pv-identity", NULL, USUAL_S },		/* VG QUESTIONS: lun_peers.c */
+	{ "redundancy", NULL, USUAL_S },		/* work_redundancy.c */
+	{ "scrub-digest", NULL, USUAL_S },		/* VG: replicas.c */
+	{ "scrub-load", NULL, USUAL_S },		/* pace.c */
+	{ "scrub-record", NULL, USUAL_S },		/* DM_UUID RECORD: replicas.c */
+	{ "scrub-suspects", NULL, USUAL_S },	/* VG/DM_UUID tag|review: suspect_snapshots.c */
+	{ "snapshot-invalidate", NULL, USUAL_S },	/* VG/DM_UUID: work_snapshot_mark.c */
+	{ "vg-fate", NULL, VG_QUESTION_S },		/* VG_UUID: shared_vgs.c */
+	{ "vg-forget", NULL, USUAL_S },			/* VG removed|missing: shared_vgs.c */
+	{ "vg-starting", NULL, VG_QUESTION_S },		/* VG: shared_vgs.c */
+	{ "visible-pvs", NULL, USUAL_S },		/* VG [VG_UUID]: metadata_peers.c */
+	{ "witness", NULL, USUAL_S },			/* LOG_UUID: work_witness.c */
+};
+
+/* Returns NULL if this release does not know the request. */
+static const struct request_kind *kind_of(const char *text)
 {
-	if (!strncmp(text, "vg-starting ", 12) || !strncmp(text, "vg-fate ", 8))
-		return VG_QUESTION_S * 1000ULL;
-	if (strncmp(text, "checkpoint-", 11) != 0)
-		return TIMEOUT_MS;
-	return (strstr(text, " 0:0") ? CHECKPOINT_ASK_S : CHECKPOINT_TELL_S) * 1000ULL;
+	char verb[REQUEST_VERB_BYTES] = "", second_word[32] = "";
+
+	(void)sscanf(text, "%31s %*s %31s", verb, second_word);
+	for (const struct request_kind *kind = kinds; kind < kinds + CM_ARRAY_COUNT(kinds); kind++)
+		if (!strcmp(verb, kind->verb) &&
+		    (!kind->second_word || !strcmp(second_word, kind->second_word)))
+			return kind;
+	return NULL;
+}
+
+uint64_t request_limit_ms(const char *text)
+{
+	const struct request_kind *kind = kind_of(text);
+
+	return (kind ? kind->limit_s : USUAL_S) * 1000ULL;
 }
 
 /* ---- on every node ---- */
@@ -68,22 +111,6 @@ static uint32_t hung_count(const struct host *h, const char *verb)
 	return count;
 }
 
-static bool is_request(const char *verb)
-{
-	static const char *const known[] = {
-		"confirm-off", "heal-yield", "leg-change", "metadata-seen", "redundancy",
-		"scrub-digest", "scrub-load", "scrub-record", "snapshot-invalidate", "vg-forget",
-		"pv-identity", "visible-pvs", "witness", "lv-witness", "checkpoint-seen",
-		"copy-query", "late-writes", "lv-use", "lv-open", "vg-starting", "vg-fate",
-		"scrub-suspects", "origin-trim",
-	};
-
-	for (size_t i = 0; i < CM_ARRAY_COUNT(known); i++)
-		if (!strcmp(verb, known[i]))
-			return true;
-	return false;
-}
-
 static int job_start(struct host *h, const struct cvw_msg *msg)
 {
 	char verb[REQUEST_VERB_BYTES] = "", words[256] = "words=", action[408] = "action=";
@@ -92,7 +119,7 @@ static int job_start(struct host *h, const struct cvw_msg *msg)
 
 	(void)sscanf(msg->text, "%31s %240s %400s", verb, words + strlen(words),
 		     action + strlen(action));
-	if (!is_request(verb))
+	if (!kind_of(msg->text))
 		return -EOPNOTSUPP;
 	if (hung_count(h, verb) >= HUNG_MAX)
 		return -EBUSY;
@@ -101,7 +128,7 @@ static int job_start(struct host *h, const struct cvw_msg *msg)
 		return -ENOMEM;
 	job->host = h;
 	memcpy(job->verb, verb, sizeof(verb));
-	job->late_ms = loop_now_ms(h->loop) + timeout_ms(msg->text);
+	job->late_ms = loop_now_ms(h->loop) + request_limit_ms(msg->text);
 	job->reply = (struct cvw_msg){ .type = CVW_REPLY, .op = msg->op };
 	text_set(&job->reply, -EIO, "the worker died");
 	return child_start(&job->child, h->loop, args, on_line, on_end, job);
@@ -152,7 +179,7 @@ static bool has_turn(const struct host *h, const struct request *request)
 
 static void request_send(struct host *h, struct request *request)
 {
-	request->deadline_ms = loop_now_ms(h->loop) + timeout_ms(request->msg.text);
+	request->deadline_ms = loop_now_ms(h->loop) + request_limit_ms(request->msg.text);
 	request->pending_count = h->view.member_count;
 	memcpy(request->pending, h->view.member, h->view.member_count * sizeof(*h->view.member));
 	ctl_ok(request->conn);

@@ -7,29 +7,8 @@
  * A node has a few requests of each verb under way, and further ones wait there in order. A verb
  * that hangs thus delays no other, and a worker can make a request with another verb.
  *
- * The text of a request is a worker's verb and at most two words:
- *
- *	checkpoint-seen VG_UUID CHECKPOINT	checkpoint_peers.c
- *	confirm-off NODEID	work_confirm.c
- *	heal-yield VG [DM_UUID]	heal_pause.c
- *	late-writes VG PV_UUID	late_writes.c
- *	leg-change DM_UUID ACTION	work_leg_change.c
- *	lv-open DM_UUID		snapshot_kind.c
- *	lv-use DM_UUID		work_command.c
- *	lv-witness LV VERSION	lv_witness.c
- *	metadata-seen VG VERSION	metadata_peers.c
- *	origin-trim DM_UUID SNAPSHOT_DM_UUID	snapshot_trim.c
- *	pv-identity VG QUESTIONS	lun_peers.c
- *	redundancy		work_redundancy.c
- *	scrub-digest VG, scrub-record DM_UUID RECORD	replicas.c
- *	scrub-load		pace.c
- *	scrub-suspects VG/DM_UUID tag|review	suspect_snapshots.c
- *	snapshot-invalidate VG/DM_UUID	work_snapshot_mark.c
- *	vg-fate VG_UUID		shared_vgs.c
- *	vg-forget VG removed|missing	shared_vgs.c
- *	vg-starting VG		shared_vgs.c
- *	visible-pvs VG [VG_UUID]	metadata_peers.c
- *	witness LOG_UUID	work_witness.c
+ * The text of a request is a worker's verb and at most two words. The table in host_request.c lists
+ * the requests with their time limits, words and workers.
  */
 #ifndef CM_CLVMD_HOST_REQUEST_H
 #define CM_CLVMD_HOST_REQUEST_H
@@ -69,6 +48,8 @@ struct requests {
 	struct pool made, jobs;
 };
 
+/* Returns how long the node that asks waits for the replies to the request @text. */
+uint64_t request_limit_ms(const char *text);
 /* Its upper half is the id of this node. */
 uint64_t request_id_next(struct host *h);
 /* The control verb "request text=...". Answers node=, nodeid=, code= and text= for each node. */
