@@ -28,16 +28,17 @@ on 1 lvchange -aey vg/off
 is_ours on
 is_ours off
 
-echo '== a RAID LV becomes a mirror, and a cache leaves one'
+echo '== a RAID LV becomes a mirror'
 fill 1 on kept
 on 1 lvconvert -y --type raid1 vg/on
 on 1 lvconvert -y --type mirror -m1 vg/on
 is_ours on
 holds 1 on kept
 wait_sync vg/off
-on 1 'lvcreate -qq -an -Zn -L8M -n fast vg && lvconvert -y --type writecache --cachevol fast vg/off'
-on 1 lvconvert -y --uncache vg/off
-is_ours off
+on 1 'lvconvert -y --type raid1 vg/off && lvconvert -y --type mirror -m1 --mirrorlog disk vg/off'
+[[ $(on 1 dmsetup table vg-off) == *cmirror-disk* ]]
+fails on 1 lvs vg/off_mlog_mimage_0
+on 1 lvconvert -y --mirrorlog mirrored vg/off
 
 echo '== settings that our commands set too'
 for config in 'devices { ignore_suspended_devices=1 }' "global/activation=1 # why" \

@@ -10,7 +10,7 @@
 
 enum shape {
 	LINEAR, REPAIRED_LINEAR, CORE_LOG, DISK_LOG, MIRRORED_LOG, LINEAR_ORIGIN, MIRROR_ORIGIN,
-	SNAPSHOT, MIRRORED_SNAPSHOT, RAID, CACHED_MIRROR, SHAPES
+	SNAPSHOT, MIRRORED_SNAPSHOT, RAID, SHAPES
 };
 /* Plain LVM runs all but mirrors, origins and snapshots, also in the states SHARED and ALONE. */
 enum activity { INACTIVE, SHARED, SHARED_THERE, ALONE, ALONE_THERE, PLAIN_HERE, ACTIVITIES };
@@ -80,7 +80,6 @@ static inline int world_probe(void *ctx, enum lv_state state)
 	case LV_VG_DOMAINS:		return w->vg >= VG_WITH_DOMAINS;
 	case LV_VG_ARRAYS:		return w->vg >= VG_ON_ARRAYS;
 	case LV_STORE_MIRRORED:		return w->shape == MIRRORED_SNAPSHOT;
-	case LV_COVERS_MIRROR:		return w->shape == CACHED_MIRROR;
 	case LV_LACKS_LEGS:		return w->shape == REPAIRED_LINEAR;
 	case LV_LOG_COPIES:		return w->shape == MIRRORED_LOG ||
 					       w->shape == MIRROR_ORIGIN;

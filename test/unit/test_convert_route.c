@@ -52,7 +52,6 @@ static const struct example {
 	{ "--type mirror -m1", { RAID, ALONE, WHOLE, SHARED_VG, USUAL }, "plain-and-take" },
 	{ "--type mirror -m1", { RAID, ALONE, WHOLE, SHARED_VG, WANTS_PLAIN }, "plain" },
 	{ "--type mirror -m1", { RAID, ALONE, WHOLE, SHARED_VG, NO_CLVMD }, "plain" },
-	{ "--uncache", { CACHED_MIRROR, ALONE, WHOLE, SHARED_VG, USUAL }, "plain-and-take" },
 	{ "--type raid1", { MIRRORED_LOG, ALONE, WHOLE, SHARED_VG, USUAL }, "hand-over" },
 	{ "--type raid1", { MIRRORED_LOG, INACTIVE, STALE_LEG, SHARED_VG, USUAL }, "refused" },
 	{ "--repair -y", { MIRRORED_LOG, INACTIVE, LOST_LEG, SHARED_VG, USUAL }, "here" },

@@ -260,14 +260,11 @@ static bool needs_clvmd(struct planning *p)
 
 /* ---- the decision ---- */
 
-/* Tells whether plain LVM may make a mirror of an LV of another type, or uncover one. */
-static bool may_yield_mirror(struct planning *p)
+/* Only plain LVM can make a mirror of an LV of another type. */
+static bool yields_mirror(struct planning *p)
 {
-	const struct vg_lv *lv = p->lv;
-
-	if (lv->is_mirror || lv->is_linear || opts_has(p->opts, "test") || !clvmd_is_owner(p))
-		return false;
-	return asks_for_mirror(p->opts) || is(p, LV_COVERS_MIRROR);
+	return asks_for_mirror(p->opts) && !has_legs(p->lv) && !p->lv->is_snapshot &&
+	       !opts_has(p->opts, "test") && clvmd_is_owner(p);
 }
 
 static struct convert_route plain_route(struct planning *p)
@@ -282,7 +279,7 @@ static struct convert_route plain_route(struct planning *p)
 	}
 	if (may_remove_legs(p->opts) && is(p, LV_OURS))
 		rules_apply(p, DO_UNMIRROR_PLAIN);
-	return ROUTE(may_yield_mirror(p) ? STEP_PASS_AND_TAKE : STEP_PASS);
+	return ROUTE(yields_mirror(p) ? STEP_PASS_AND_TAKE : STEP_PASS);
 }
 
 /* Plans for an LV that clvmd runs on no node, and that is not to be taken over. */

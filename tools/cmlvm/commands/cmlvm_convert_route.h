@@ -25,8 +25,8 @@ enum convert_step {
 	STEP_RUN_HERE,		/* This node's clvmd leads the change, and activates if need be. */
 	STEP_RUN_ON_OWNER,	/* The command runs on the node that has the LV exclusively. */
 	STEP_PASS,		/* Plain LVM runs the command. */
-	STEP_PASS_AND_TAKE,	/* Likewise, and clvmd then takes over if the LV is a mirror. */
-	STEP_HAND_OVER,		/* Likewise, after clvmd has given up the exclusive LV. */
+	STEP_PASS_AND_TAKE,	/* Likewise, and clvmd then takes over the new mirror. */
+	STEP_HAND_OVER,		/* Plain LVM runs it while clvmd gives up the exclusive LV. */
 };
 
 struct convert_request {

@@ -200,7 +200,7 @@ void hand_over_take_result(struct vg_lv *lv, const struct opts *opts)
 {
 	const char *log = opts_has(opts, "corelog") ? "core" : opts_value(opts, "mirrorlog");
 
-	if (!take_back(lv, false, opts) || !lv->is_mirror || !opts_is(opts, "type", "mirror"))
+	if (!take_back(lv, false, opts) || !lv->is_mirror)
 		return;
 	/* LVM gives a former RAID LV a single log, whatever the options say. */
 	log = log ?: "mirrored";

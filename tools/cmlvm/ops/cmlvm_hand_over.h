@@ -21,10 +21,7 @@ void hand_over_restore_log(const struct vg_lv *lv, const struct opts *opts);
 /* Hands the exclusive @lv over, runs the plain command, and takes it back if it is a mirror. */
 int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct args *words);
 
-/*
- * Call this after plain LVM has converted @lv. If the result is a mirror, clvmd takes it over. A
- * new mirror gets the usual log. A failure is a warning.
- */
+/* Takes over the mirror that plain LVM has made of @lv, and gives it its log. It only warns. */
 void hand_over_take_result(struct vg_lv *lv, const struct opts *opts);
 
 /* Does this lvcreate put a cache on an LV that clvmd runs exclusively? That is then @lv. */

@@ -98,13 +98,6 @@ static int probe_leg_states(struct lv_check *check, enum lv_state state)
 	}
 }
 
-static bool covers_mirror(const struct lv_node *lv)
-{
-	const struct lv_node *below = lv_child(lv, LV_ROLE_LAYERED);
-
-	return below && below->type == &lv_type_mirror;
-}
-
 static bool lacks_legs(struct mir *mir)
 {
 	bool lacks = mir && redundancy_of(mir).legs < redundancy_of(mir).legs_wanted;
@@ -122,8 +115,7 @@ static int probe_layout(const struct lv_check *check, enum lv_state state)
 		return model ? 0 : -1;
 	if (state == LV_STORE_MIRRORED)
 		return lv->type == &lv_type_mirror;
-	return state == LV_COVERS_MIRROR ? covers_mirror(lv) :
-					   lacks_legs(vg_model_mir(model, lv->name));
+	return lacks_legs(vg_model_mir(model, lv->name));
 }
 
 static int probe_domains(const struct lv_check *check, enum lv_state state)
@@ -202,7 +194,6 @@ int lv_check_probe(void *ctx, enum lv_state state)
 	case LV_VG_DOMAINS:
 	case LV_VG_ARRAYS:	return probe_domains(check, state);
 	case LV_STORE_MIRRORED:
-	case LV_COVERS_MIRROR:
 	case LV_LACKS_LEGS:	return probe_layout(check, state);
 	case LV_LOG_COPIES:
 	case LV_PART_MISSING:

@@ -56,7 +56,6 @@ enum lv_state {
 	LV_VG_DOMAINS,		/* its VG declares failure domains */
 	LV_VG_ARRAYS,		/* the PVs of its VG are on several arrays */
 	LV_STORE_MIRRORED,
-	LV_COVERS_MIRROR,	/* it is a cache or another layer on a mirror */
 	LV_LACKS_LEGS,		/* a repair has removed some */
 	LV_LOG_COPIES,		/* its log is mirrored */
 	LV_PART_MISSING,	/* a leg or a log copy is on a missing PV */
