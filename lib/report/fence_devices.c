@@ -45,8 +45,7 @@ bool program_find(const char *name, const char *search, char *path)
 
 /* ---- the file ---- */
 
-/* These fail without it, and Debian's package of them does not bring it along. */
-static bool needs_ipmitool(const char *agent, const char *line)
+bool fence_agent_needs_ipmitool(const char *agent, const char *arguments)
 {
 	static const char *const names[] = {
 		"fence_ipmilan", "fence_ipmilanplus", "fence_idrac", "fence_imm", "fence_ilo3",
@@ -55,7 +54,8 @@ static bool needs_ipmitool(const char *agent, const char *line)
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(names); i++)
 		if (!strcmp(basename(agent), names[i]))
-			return !strstr(line, "ipmitool_path=") && !strstr(line, "ipmitool-path=");
+			return !strstr(arguments, "ipmitool_path=") &&
+			       !strstr(arguments, "ipmitool-path=");
 	return false;
 }
 
@@ -66,7 +66,7 @@ static void agent_add(struct reply *devices, const char *agent, const char *line
 	char path[PATH_MAX];
 
 	reply_add(devices, "agent", agent);
-	if (needs_ipmitool(agent, line)) {
+	if (fence_agent_needs_ipmitool(agent, line)) {
 		reply_add(devices, "helper", "ipmitool");
 		reply_add_number(devices, "has_helper",
 				 program_find("ipmitool", DAEMON_PATH, path));
@@ -146,6 +146,22 @@ void fence_devices_parse(FILE *file, struct reply *devices)
 	} else if (!is_for_all && !section.digest) {
 		agent_add(devices, "dlm_stonith", "", true, 0);	/* dlm_controld's default */
 	}
+}
+
+bool fence_devices_are_named(const char *text)
+{
+	FILE *file = text ? fmemopen((char *)text, strlen(text), "r") : NULL;
+	struct reply devices = { .count = 0 };
+	bool has_any = false;
+
+	fence_devices_parse(file, &devices);
+	/* Only dlm_controld's default is for all nodes and has no line, and so no digest. */
+	EACH(agent, &devices, "agent")
+		has_any |= !object_number(agent, "is_for_all") || object_number(agent, "digest");
+	reply_free(&devices);
+	if (file)
+		(void)fclose(file);
+	return has_any;
 }
 
 /* ---- what dlm_controld has loaded ---- */

@@ -69,6 +69,11 @@ void fence_devices_parse(FILE *file, struct reply *devices);
  */
 int fence_devices_look(bool records, struct reply *devices) CM_MUST_CHECK;
 
+/* Does dlm_controld find a fence device in this @text of dlm.conf? NULL is an absent file. */
+bool fence_devices_are_named(const char *text);
+/* Debian's package of the agents does not depend on ipmitool, although some fail without it. */
+bool fence_agent_needs_ipmitool(const char *agent, const char *arguments);
+
 struct fence_target {
 	uint32_t nodeid;
 	const char *name;

@@ -82,6 +82,16 @@ static void test_helpers(void)
 	reply_free(&own);
 }
 
+static void test_named(void)
+{
+	OK(fence_devices_are_named("log_debug=1\n" BOTH), "a device is named");
+	OK(fence_devices_are_named("fence_all dlm_stonith\n"), "and so is an agent for all nodes");
+	OK(!fence_devices_are_named(NULL) && !fence_devices_are_named("") &&
+	   !fence_devices_are_named("#" DEVICE("d")), "the default is not");
+	OK(!fence_devices_are_named("device d\n") && !fence_devices_are_named("fence_all\n"),
+	   "nor is a line without an agent");
+}
+
 static void test_boot(void)
 {
 	static const char *const ids[] = {
@@ -139,6 +149,7 @@ int main(void)
 {
 	test_devices();
 	test_helpers();
+	test_named();
 	test_boot();
 	test_links();
 	return tap_done();

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lib/daemon/o2cb_conf.h"
+#include "lib/report/prerequisites.h"
 #include "tools/setup/layout.h"
 #include "tools/setup/settings.h"
 
@@ -55,8 +56,7 @@ static void software_check(struct layout *layout)
 		program_need(layout, "dlm_controld", "dlm-controld");
 	if (plan->agent)
 		program_need(layout, plan->agent, "fence-agents");
-	if (plan->agent && text_has_word("fence_ipmilan fence_ipmilanplus fence_idrac fence_ilo3 "
-					 "fence_ilo4 fence_ilo5 fence_imm", plan->agent))
+	if (plan->agent && fence_agent_needs_ipmitool(plan->agent, plan->agent_args ?: ""))
 		program_need(layout, "ipmitool", "ipmitool");
 	if (layout->quorum_address)
 		program_need(layout, "corosync-qdevice", "corosync-qdevice");
@@ -92,20 +92,12 @@ static void node_check(struct layout *layout, const struct layout_node *node)
 				      doc_string(lockspace) + 4, layout->plan->cluster);
 }
 
-static bool has_fence_device(const json_t *facts)
-{
-	TEXT_EACH_LINE(line, facts_file(facts, DLM_CONF))
-		if (text_starts(line, "device") || text_starts(line, "fence_all"))
-			return true;
-	return false;
-}
-
 static enum plan_fencing fencing_of(const json_t *facts)
 {
 	if (facts_have(facts, "running", "cmirror-dlmd") ||
 	    doc_is(doc_get(doc_get(facts, "units"), "cmirror-dlmd"), "state", "enabled"))
 		return FENCING_HEARTBEAT;
-	if (has_fence_device(facts))
+	if (fence_devices_are_named(facts_file(facts, DLM_CONF)))
 		return facts_have(facts, "running", "dlm_controld") ? FENCING_AGENT : FENCING_UNSET;
 	return facts_have(facts, "running", "pacemakerd") ? FENCING_PACEMAKER : FENCING_UNSET;
 }
