@@ -172,6 +172,10 @@ static void test_settings(void)
 				   "snmp_priv_passwd=w"),
 	       "- device a passwd=********\tip=y password_script=/z snmp_priv_passwd=********",
 	       "passwords are hidden");
+	TEXT_EACH_WORD(key, "adminpass bmc_pwd client_secret authToken sshkey community "
+		       "hexadecimal_kg pw credentials", " ")
+		IS_STR(plan_hide_arguments(text_printf("%s=x", key)),
+		       text_printf("%s=********", key), "and so is %s", key);
 }
 
 static void test_corosync_conf(void)

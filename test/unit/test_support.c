@@ -11,7 +11,7 @@
 
 static const char configuration[] =
 	"device ipmi /usr/sbin/fence_ipmilan ip=192.0.2.1 password=Hunter$2 lanplus=1 cipher=3\n"
-	"#device old fence_x token=oldTOKEN7\n"
+	"#device old fence_x code=oldTOKEN7\n"
 	"connect ipmi node=1 passwd=\"two words\"\n"
 	"node.session.auth.password = chap secret 1\r\n"
 	"node.session.auth.password_in = abc\n"
@@ -20,8 +20,8 @@ static const char configuration[] =
 	"\ttoken: 10000\n";
 
 static const char *const cases[][2] = {
-	{ "device d fence_x ip=192.0.2.1 token=x y z username=adm cipher=3",
-	  "device d fence_x ip=192.0.2.1 token=" R " " R " " R " username=adm cipher=" R },
+	{ "device d fence_x ip=192.0.2.1 code=x y z username=adm cipher=3",
+	  "device d fence_x ip=192.0.2.1 code=" R " " R " " R " username=adm cipher=" R },
 	{ "# connect d node=2 pin=1234", "# connect d node=2 pin=" R },
 	{ "connect d node=1 passwd='a port=b'", "connect d node=1 passwd=" R },
 	{ "\tkey: c2VjcmV0", "\tkey: " R },
@@ -37,6 +37,10 @@ static const char *const cases[][2] = {
 	{ "get https://me:p@ss@host/x failed", "get https://" R "@host/x failed" },
 	{ "-----BEGIN EC PRIVATE KEY-----\nMII\n-----END EC PRIVATE KEY-----\nnext",
 	  R "\n" R "\n" R "\nnext" },
+	{ "login with bmc_pwd=x", "login with bmc_pwd=" R },
+	{ "login with authToken=x", "login with authToken=" R },
+	{ "login with sshkey=x", "login with sshkey=" R },
+	{ "login with adminpass=x", "login with adminpass=" R },
 	/* By value */
 	{ "login with xHunter$2x failed", "login with x" R "x failed" },
 	{ "args oldTOKEN7, two words", "args " R ", " R },
@@ -45,6 +49,7 @@ static const char *const cases[][2] = {
 	{ "caf\xe9-1234!", R "!" },
 	/* What support needs */
 	{ "\ttoken: 10000", NULL },
+	{ "totem.token (u32) = 10000, and link_mode: passive", NULL },
 	{ "for example, 3 legs on 192.0.2.1", NULL },
 	{ "reservation key 0x1 was removed", NULL },
 	{ "\t\tdevice = \"/dev/sdb\"\t# Hint only", NULL },

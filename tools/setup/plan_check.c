@@ -5,6 +5,7 @@
 
 #include "lib/format/heartbeat.h"
 #include "tools/setup/plan.h"
+#include "tools/support/redact.h"
 
 #define GFS2_MIB_PER_NODE	32U	/* a small journal, and room for files */
 #define HIDDEN			"********"
@@ -190,16 +191,15 @@ int plan_check(struct plan *plan, struct cm_errmsg *err)
 
 /* ---- secrets ---- */
 
-/* The value of @word, if it is KEY=VALUE with a key like "password"; otherwise NULL. */
+/* Returns the value of @word if it is KEY=SECRET, or NULL. The path of a secret is no secret. */
 static const char *secret_of(const char *word)
 {
-	const char *key = text_part(word, strcspn(word, "="));
+	size_t len = strcspn(word, "=");
+	const char *key = text_part(word, len);
 
-	TEXT_EACH_WORD(part, "pass pwd secret token key community", " ")
-		if (strcasestr(key, part) && strlen(word) > strlen(key) + 1 &&
-		    !strcasestr(key, "script") && !strcasestr(key, "file"))
-			return word + strlen(key) + 1;
-	return NULL;
+	if (!word[len] || !word[len + 1] || strcasestr(key, "script") || strcasestr(key, "file"))
+		return NULL;
+	return redact_is_secret_name(word, len) ? word + len + 1 : NULL;
 }
 
 static const char *all_arguments(const struct plan *plan)

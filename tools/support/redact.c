@@ -17,6 +17,8 @@ static const char *const secret_parts[] = {
 	"access_key", "access-key", "private_key", "hexadecimal_kg", "hexadecimal-kg", "dhchap",
 	"totem.key", "authorization",
 };
+/* These count in any part of a name only in the form NAME=VALUE, because prose is full of them. */
+static const char *const argument_parts[] = { "pass", "pwd", "token", "key" };
 /* As the whole name of a setting. */
 static const char *const secret_names[] = { "key", "pass", "pwd", "pw", "kg" };
 /* These take secrets with short options, or before the name of the setting. */
@@ -45,11 +47,13 @@ static bool has_part(const char *name, size_t len, const char *const *list, size
 	return false;
 }
 
-static bool is_secret_name(const char *name, size_t len)
+bool redact_is_secret_name(const char *name, size_t len)
 {
 	char next = name[len + strspn(name + len, BLANKS)];
 
 	return has_part(name, len, secret_parts, CM_ARRAY_COUNT(secret_parts)) ||
+	       (name[len] == '=' &&
+		has_part(name, len, argument_parts, CM_ARRAY_COUNT(argument_parts))) ||
 	       ((next == '=' || next == ':') &&
 		is_listed(name, len, secret_names, CM_ARRAY_COUNT(secret_names)));
 }
@@ -101,7 +105,7 @@ static void line_learn(json_t *secrets, char *line)
 
 	for (char *name = name_next(line, &len); name; name = name_next(name + len, &len)) {
 		const char *value = name + len + strspn(name + len, BLANKS);
-		bool is_secret = is_secret_name(name, len);
+		bool is_secret = redact_is_secret_name(name, len);
 
 		if ((*value != '=' && *value != ':') ||
 		    (!is_secret && !(is_agent && is_hidden_argument(name, len))))
@@ -148,7 +152,7 @@ static void names_hide(char *line, bool *hidden)
 	size_t len;
 
 	for (char *name = name_next(line, &len); name; name = name_next(name + len, &len)) {
-		if (is_secret_name(name, len)) {
+		if (redact_is_secret_name(name, len)) {
 			rest_hide(line, name + len + strspn(name + len, BLANKS QUOTES "=:"),
 				  hidden);
 			return;

@@ -15,6 +15,9 @@
 
 #define REDACTED "[removed]"
 
+/* Do the first @len bytes of @name introduce a secret? The text after them counts too. */
+bool redact_is_secret_name(const char *name, size_t len);
+
 /* Adds the values of the secret settings in @text, with lines like key=value, to a set. */
 void redact_learn(json_t *secrets, const char *text);
 
