@@ -5,7 +5,6 @@
 #include <glob.h>
 #include <limits.h>
 #include <linux/dm-ioctl.h>
-#include <mntent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +14,7 @@
 
 #include "base/assert.h"
 #include "base/sysfs.h"
+#include "lib/device/mount_table.h"
 
 typedef bool device_test(const char *path, const void *ctx);
 
@@ -48,44 +48,30 @@ bool block_stack_is_scanned(const char *dir, const struct device_filter *filter)
 	return any_above(dir, is_accepted, filter);
 }
 
-/* Is @path the device @dev, or a file on it? */
-static bool is_on(const char *path, dev_t dev)
-{
-	struct stat st;
-
-	return *path == '/' && !stat(path, &st) &&
-	       (S_ISBLK(st.st_mode) ? st.st_rdev : st.st_dev) == dev;
-}
-
-/* Does the table in @file have @dev as the source of @mount_point, or with NULL of any entry? */
+/* Does the table in @file have @dev at @mount_point, or with NULL anywhere? */
 static bool is_listed(const char *file, const char *mount_point, dev_t dev)
 {
-	FILE *table = setmntent(file, "re");
-	bool is_found = false;
-
-	if (!table)
-		return false;
-	for (const struct mntent *entry; !is_found && (entry = getmntent(table));)
-		if (!mount_point || !strcmp(entry->mnt_dir, mount_point))
-			is_found = is_on(entry->mnt_fsname, dev);
-	endmntent(table);
-	return is_found;
+	MOUNT_EACH(entry, file)
+		if ((!mount_point || !strcmp(entry.point, mount_point)) &&
+		    mount_device(&entry) == dev)
+			return true;
+	return false;
 }
 
 static bool is_system(const char *path, const void *ctx)
 {
 	static const char *const dirs[] = { "/", "/etc", "/usr", "/var", CM_STATE_DIR };
-	struct stat st;
+	struct stat st, dir;
 
 	(void)ctx;
-	if (stat(path, &st))
+	if (stat(path, &st) || !S_ISBLK(st.st_mode))
 		return false;
-	/* Btrfs reports an anonymous device, and the mount table may only say /dev/root. */
+	/* A directory need not be a mount point, and one on Btrfs reports an anonymous device. */
 	for (size_t i = 0; i < CM_ARRAY_COUNT(dirs); i++)
-		if (is_on(dirs[i], st.st_rdev) ||
-		    is_listed("/proc/self/mounts", dirs[i], st.st_rdev))
+		if ((!stat(dirs[i], &dir) && dir.st_dev == st.st_rdev) ||
+		    is_listed(MOUNT_TABLE, dirs[i], st.st_rdev))
 			return true;
-	return is_listed("/proc/swaps", NULL, st.st_rdev);
+	return is_listed(SWAP_TABLE, NULL, st.st_rdev);
 }
 
 bool block_stack_has_system(const char *dir)
@@ -131,8 +117,8 @@ static bool is_not_mapped(const char *dir, const void *ctx)
 /* A trial with O_EXCL would fail a table that is loaded at that moment. */
 bool block_stack_is_claimed(dev_t dev)
 {
-	return any_holder(dev, is_not_mapped) || is_listed("/proc/self/mounts", NULL, dev) ||
-	       is_listed("/proc/swaps", NULL, dev);
+	return any_holder(dev, is_not_mapped) || is_listed(MOUNT_TABLE, NULL, dev) ||
+	       is_listed(SWAP_TABLE, NULL, dev);
 }
 
 /* The walk names its first device by number, so that one never matches. */

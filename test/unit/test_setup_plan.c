@@ -166,6 +166,7 @@ static void test_settings(void)
 	       "log_debug=1\ndevice\n", "dlm.conf keeps its other settings");
 	IS_STR(setting_fstab_device("#/dev/a /srv x\n/dev/b /srv/d x\n/dev/c\t/srv/ x\n", "/srv"),
 	       "/dev/c", "fstab");
+	IS_STR(setting_fstab_device("/dev/a //srv//d x\n", "/srv/d"), "/dev/a", "extra slashes");
 	IS_STR(text_unescape(text_escape("caf\xe9 100%41\n")), "caf\xe9 100%41\n", "Latin-1");
 	IS_STR(text_diff("a\n# b\nc\nd\n", "a\nx\nd\ny\n"), "- c\n+ x\n+ y\n", "a difference");
 	IS_STR(plan_hide_arguments("- device a passwd=x\tip=y password_script=/z "

@@ -5,21 +5,16 @@
  */
 #include <glob.h>
 #include <limits.h>
-#include <mntent.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "lib/device/mount_table.h"
 #include "lib/metadata/mir.h"
 #include "tools/doctor/doctor_facts.h"
 #include "tools/doctor/doctor_look.h"
 
 #define NAME_BYTES	160u	/* of a device-mapper name or uuid, with room to spare */
 #define DEPTH_MAX	8u	/* of devices on devices */
-
-struct use {
-	const char *kind, *where, *type, *options;
-};
 
 static bool is_leg(const char *dir)
 {
@@ -73,66 +68,25 @@ static void mirrors_print(FILE *out)
 	globfree(&all);
 }
 
-static void use_print(FILE *out, dev_t dev, const struct use *use)
+static void uses_print(FILE *out, const char *kind, const char *table)
 {
-	char dir[64], name[NAME_BYTES];
+	MOUNT_EACH(use, table) {
+		char dir[64], name[NAME_BYTES];
+		dev_t dev = mount_device(&use);
 
-	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-	if (mirror_find(dir, DEPTH_MAX, name))
-		fprintf(out, "use=%s\nwhere=%.*s\ntype=%s\noptions=%s\non=%s\n\n", use->kind,
-			(int)strcspn(use->where, "\n"), use->where, use->type, use->options, name);
-}
-
-/* @source as fstab names a device. Nothing outside /dev is looked at: it may hang. */
-static void source_print(FILE *out, const char *source, const struct use *use)
-{
-	char path[PATH_MAX];
-	struct stat st;
-
-	if (!strncmp(source, "UUID=", 5))
-		(void)snprintf(path, sizeof(path), "/dev/disk/by-uuid/%s", source + 5);
-	else if (!strncmp(source, "LABEL=", 6))
-		(void)snprintf(path, sizeof(path), "/dev/disk/by-label/%s", source + 6);
-	else
-		(void)snprintf(path, sizeof(path), "%s", source);
-	if (!strncmp(path, "/dev/", 5) && !stat(path, &st) && S_ISBLK(st.st_mode))
-		use_print(out, st.st_rdev, use);
-}
-
-static void table_print(FILE *out, const char *kind, const char *path)
-{
-	FILE *table = setmntent(path, "re");
-	const struct mntent *m;
-
-	if (!table)
-		return;
-	while ((m = getmntent(table)))
-		source_print(out, m->mnt_fsname,
-			     &(struct use){ kind, m->mnt_dir, m->mnt_type, m->mnt_opts });
-	endmntent(table);
-}
-
-/* A swap file is in use, so its inode is in memory. */
-static void swaps_print(FILE *out)
-{
-	FILE *table = setmntent("/proc/swaps", "re");
-	const struct mntent *m;
-	struct stat st;
-
-	if (!table)
-		return;
-	while ((m = getmntent(table)))
-		if (*m->mnt_fsname == '/' && !stat(m->mnt_fsname, &st))
-			use_print(out, S_ISBLK(st.st_mode) ? st.st_rdev : st.st_dev,
-				  &(struct use){ "swap", m->mnt_fsname, "swap", "" });
-	endmntent(table);
+		(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
+		if (dev && mirror_find(dir, DEPTH_MAX, name))
+			fprintf(out, "use=%s\nwhere=%.*s\ntype=%s\noptions=%s\non=%s\n\n", kind,
+				(int)strcspn(use.point, "\n"), use.point, use.type, use.options,
+				name);
+	}
 }
 
 int look_devices(FILE *out)
 {
 	mirrors_print(out);
-	table_print(out, "mount", "/proc/self/mounts");
-	table_print(out, "fstab", "/etc/fstab");
-	swaps_print(out);
+	uses_print(out, "mount", MOUNT_TABLE);
+	uses_print(out, "fstab", "/etc/fstab");
+	uses_print(out, "swap", SWAP_TABLE);
 	return 0;
 }

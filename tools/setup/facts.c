@@ -13,6 +13,7 @@
 #include "base/sysfs.h"
 #include "lib/daemon/o2cb_conf.h"
 #include "lib/daemon/pacemaker.h"
+#include "lib/device/mount_table.h"
 #include "tools/doctor/doctor_ask.h"
 #include "tools/setup/corosync_conf.h"
 
@@ -60,7 +61,6 @@ static void files_add(json_t *facts, const char *vg)
 		COROSYNC_CONF, DLM_CONF, LVM_CONF, O2CB_CLUSTER_CONF, O2CB_DEFAULTS, DLMD_DEFAULTS,
 		WATCHDOG_LOAD, NVME_RULES, FSTAB, (CM_CONF_FILE), facts_multipath_path(vg),
 	};
-	char *mounts = file_text("/proc/mounts");
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(paths); i++) {
 		char *text = file_text(paths[i]);
@@ -70,14 +70,8 @@ static void files_add(json_t *facts, const char *vg)
 				json_string(text_escape(text)));
 		free(text);
 	}
-	TEXT_EACH_LINE(line, mounts) {
-		const char *rest = strchrnul(line, ' '), *target = text_next_word(&rest, " ");
-
-		if (target)
-			doc_set_text(doc_child(facts, "mounts"), text_escape(target),
-				     text_next_word(&rest, " "));
-	}
-	free(mounts);
+	MOUNT_EACH(mount, MOUNT_TABLE)
+		doc_set_text(doc_child(facts, "mounts"), text_escape(mount.point), mount.type);
 }
 
 static const char *address_text(const struct sockaddr *address)

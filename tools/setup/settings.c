@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "lib/device/mount_table.h"
+
 static const char *first_word(const char *line)
 {
 	line += strspn(line, TEXT_BLANKS);
@@ -109,13 +111,8 @@ const char *setting_fence_devices(const char *text, const char *device)
 
 const char *setting_fstab_device(const char *text, const char *mount_point)
 {
-	TEXT_EACH_LINE(line, text) {
-		const char *rest = line, *device = text_next_word(&rest, TEXT_BLANKS);
-		const char *target = text_next_word(&rest, TEXT_BLANKS);
-
-		if (target && *device != '#' && *target == '/' &&
-		    !strcmp(text_trim(target, "/"), mount_point + 1))
-			return device;
-	}
+	MOUNT_EACH_IN(entry, strdup(text ?: ""), MNT_ITER_FORWARD)
+		if (mnt_fs_streq_target(entry.fs, mount_point))
+			return text_printf("%s", entry.source);
 	return NULL;
 }

@@ -9,67 +9,12 @@
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
-struct mount_entry {
-	unsigned long id;
-	dev_t dev;		/* of the file system, which need not be that of its source */
-	const char *point, *source;
-	bool is_writable;	/* the file system, not this mount of it */
-};
-
-/* mountinfo writes blanks and backslashes as \ooo. */
-static const char *unescape(char *text)
-{
-	char *to = text;
-
-	for (const char *from = text; (*to = *from); to++, from++) {
-		if (*from == '\\' && strspn(from + 1, "01234567") >= 3) {
-			*to = (char)((from[1] - '0') << 6 | (from[2] - '0') << 3 | (from[3] - '0'));
-			from += 3;
-		}
-	}
-	return text;
-}
-
-/* In place; the strings point into @line. */
-static bool mount_entry_parse(char *line, struct mount_entry *entry)
-{
-	enum { ID, PARENT, MAJOR, MINOR, ROOT, POINT, COUNT };
-	char *field[COUNT], *source;
-
-	for (int i = 0; i < COUNT; i++)
-		field[i] = strsep(&line, i == MAJOR ? ":" : " ");
-	line = line ? strstr(line, " - ") : NULL;
-	if (!line)
-		return false;
-	line += strlen(" - ");
-	(void)strsep(&line, " ");	/* the type */
-	source = strsep(&line, " ");
-	if (!line)
-		return false;
-	*entry = (struct mount_entry){
-		.id = strtoul(field[ID], NULL, 10),
-		.dev = makedev((unsigned int)strtoul(field[MAJOR], NULL, 10),
-			       (unsigned int)strtoul(field[MINOR], NULL, 10)),
-		.point = unescape(field[POINT]), .source = unescape(source),
-		.is_writable = !strncmp(line, "rw", 2),
-	};
-	return true;
-}
-
-static bool is_on_device(const struct mount_entry *entry, dev_t dev)
-{
-	struct stat st;
-
-	/* Btrfs has an anonymous device. */
-	return entry->dev == dev || (!major(entry->dev) && !strncmp(entry->source, "/dev/", 5) &&
-				     !stat(entry->source, &st) && st.st_rdev == dev);
-}
+#include "lib/device/mount_table.h"
 
 /* Not statx(), which a failed file system may refuse. */
-static bool is_in_mount(int fd, unsigned long id)
+static bool is_in_mount(int fd, const struct mount_entry *entry)
 {
 	char text[64];
 	bool is_in = false;
@@ -80,7 +25,8 @@ static bool is_in_mount(int fd, unsigned long id)
 	if (!info)
 		return false;
 	while (!is_in && fgets(text, sizeof(text), info))
-		is_in = !strncmp(text, "mnt_id:", 7) && strtoul(text + 7, NULL, 10) == id;
+		is_in = !strncmp(text, "mnt_id:", 7) &&
+			strtol(text + 7, NULL, 10) == mnt_fs_get_id(entry->fs);
 	(void)fclose(info);
 	return is_in;
 }
@@ -95,7 +41,8 @@ static int point_open(const char *process, const struct mount_entry *entry)
 
 	(void)snprintf(path, sizeof(path), "%.32s/root%.4095s", process, entry->point);
 	fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	if (fd < 0 || is_in_mount(fd, entry->id) || (!fstat(fd, &st) && st.st_dev == entry->dev))
+	if (fd < 0 || is_in_mount(fd, entry) ||
+	    (!fstat(fd, &st) && st.st_dev == mnt_fs_get_devno(entry->fs)))
 		return fd;
 	(void)close(fd);	/* another file system covers it */
 	return -1;
@@ -103,24 +50,17 @@ static int point_open(const char *process, const struct mount_entry *entry)
 
 static void namespace_search(const char *process, const dev_t *dev, size_t count, int *fd)
 {
-	char path[64], *line = NULL;
-	struct mount_entry entry;
-	size_t size = 0;
-	FILE *mounts;
+	char path[64];
 
 	(void)snprintf(path, sizeof(path), "%.32s/mountinfo", process);
-	mounts = fopen(path, "re");
-	if (!mounts)
-		return;
-	while (getline(&line, &size, mounts) > 0) {
-		if (!mount_entry_parse(line, &entry) || !entry.is_writable)
+	MOUNT_EACH(entry, path) {
+		/* The file system must be writable, although this mount of it need not be. */
+		if (strncmp(mnt_fs_get_fs_options(entry.fs) ?: "", "rw", 2) != 0)
 			continue;
 		for (size_t i = 0; i < count; i++)
-			if (fd[i] < 0 && is_on_device(&entry, dev[i]))
+			if (fd[i] < 0 && mount_device(&entry) == dev[i])
 				fd[i] = point_open(process, &entry);
 	}
-	free(line);
-	(void)fclose(mounts);
 }
 
 static ino_t namespace_of(const char *process)
@@ -161,7 +101,7 @@ static int detach(const struct mount_entry *entry)
 	if (fd < 0)
 		return -errno;
 	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-	if (is_in_mount(fd, entry->id))
+	if (is_in_mount(fd, entry))
 		r = umount2(path, MNT_DETACH) ? -errno : 0;
 	(void)close(fd);
 	return r;
@@ -171,20 +111,7 @@ static int detach(const struct mount_entry *entry)
 void mounts_detach(dev_t dev, void (*done)(const void *ctx, const char *point, int result),
 		   const void *ctx)
 {
-	FILE *table = fopen("/proc/self/mountinfo", "re");
-	struct mount_entry entry;
-	char *text = NULL;
-	size_t size = 0;
-
-	if (!table)
-		return;
-	for (ssize_t at = getdelim(&text, &size, '\0', table) - 1; at >= 0; at--) {
-		if (text[at] == '\n')
-			text[at] = '\0';
-		if ((!at || text[at - 1] == '\n') && mount_entry_parse(text + at, &entry) &&
-		    is_on_device(&entry, dev))
+	MOUNT_EACH_IN(entry, file_text(MOUNT_TABLE), MNT_ITER_BACKWARD)
+		if (mount_device(&entry) == dev)
 			done(ctx, entry.point, detach(&entry));
-	}
-	free(text);
-	(void)fclose(table);
 }

@@ -2,14 +2,14 @@
 #include "tools/cmlvm/commands/cmlvm_fs_grow.h"
 
 #include <limits.h>
-#include <mntent.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/device/mount_table.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
-#include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_fs_resize.h"
 #include "tools/cmlvm/commands/cmlvm_resize_trial.h"
@@ -33,25 +33,25 @@ struct mount {
 /* Finds a writable mount of a type that can grow. */
 static bool mount_find(const struct vg_lv *lv, struct mount *mount)
 {
-	FILE *table = setmntent("/proc/self/mounts", "re");
 	char device[sizeof(lv->dm_name) + 16];
-	const struct mntent *entry;
+	struct stat st;
 
-	mount->grower = NULL;
 	(void)snprintf(device, sizeof(device), "/dev/mapper/%s", lv->dm_name);
-	while (table && !mount->grower && (entry = getmntent(table))) {
+	if (stat(device, &st))
+		return false;
+	MOUNT_EACH(entry, MOUNT_TABLE) {
 		for (const struct grower *g = growers; g < growers + CM_ARRAY_COUNT(growers); g++) {
-			if (!words_hold(g->types, entry->mnt_type) || !hasmntopt(entry, "rw") ||
-			    !resolve_is_same_device(entry->mnt_fsname, device))
+			if (!words_hold(g->types, entry.type) ||
+			    !mnt_fs_match_options(entry.fs, "rw") ||
+			    mount_device(&entry) != st.st_rdev)
 				continue;
 			mount->grower = g;
 			(void)snprintf(mount->operand, sizeof(mount->operand), "%s",
-				       g->takes_directory ? entry->mnt_dir : device);
+				       g->takes_directory ? entry.point : device);
+			return true;
 		}
 	}
-	if (table)
-		(void)endmntent(table);
-	return mount->grower != NULL;
+	return false;
 }
 
 bool fs_grow_is_needed(const struct vg_lv *lv, const struct opts *opts)
