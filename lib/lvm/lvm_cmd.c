@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/args.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/timed_call.h"
@@ -153,17 +154,15 @@ int lvm_cmd_vg_text(const char *dir, const char *vg_name, int timeout_s, char **
 int lvm_cmd_vg_scan(const char *dir, const char *vg_name, char *const *options, int timeout_s,
 		    char **text, char **warnings, struct cm_errmsg *err)
 {
-	enum { FIXED = 8 };
 	char path[PATH_BYTES], not_found[VG_NAME_BYTES + 16];
-	const char *argv[FIXED + LVM_CMD_OPTIONS_MAX + 1] = {
-		"lvm", "vgcfgbackup", "-q", "-f", path, vg_name, "--nolocking", "--foreign" };
+	ARGS_AUTO command = args_of("lvm", "vgcfgbackup", "-q", "-f");
 	int r = text_path(dir, vg_name, path, err);
 
 	if (r)
 		return r;
-	for (size_t i = 0; i < LVM_CMD_OPTIONS_MAX && options[i]; i++)
-		argv[FIXED + i] = options[i];
-	r = lvm_cmd_run_at(lvm_plain_path(), (char *const *)argv, timeout_s, warnings, err);
+	args_add_all(&command, path, vg_name, "--nolocking", "--foreign");
+	args_add_list(&command, (const char *const *)options);
+	r = lvm_cmd_run_at(lvm_plain_path(), command.word, timeout_s, warnings, err);
 	(void)snprintf(not_found, sizeof(not_found), "\"%s\" not found", vg_name);
 	r = text_take(r, path, text, err);
 	if (r && strstr(err->text, not_found))

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "base/args.h"
 #include "base/hash.h"
 #include "lib/lvm/hosttags.h"
 #include "lib/lvm/lvm_cmd.h"
@@ -17,18 +18,14 @@
 
 int lvm_config_read(const char *override, struct dm_config_tree **tree, struct cm_errmsg *err)
 {
-	char *argv[] = { (char *)"lvm", (char *)"lvmconfig", (char *)"--typeconfig=full", NULL,
-			 NULL };
+	ARGS_AUTO command = args_of("lvm", "lvmconfig", "--typeconfig=full");
 	struct dm_config_tree *parsed;
 	char *text = NULL;
 	int r;
 
-	if (override && *override && asprintf(&argv[3], "--config=%s", override) < 0) {
-		cm_err_set(err, "out of memory");
-		return -ENOMEM;
-	}
-	r = lvm_cmd_run(argv, TIMEOUT_S, &text, err);
-	free(argv[3]);
+	if (override && *override)
+		args_addf(&command, "--config=%s", override);
+	r = lvm_cmd_run(command.word, TIMEOUT_S, &text, err);
 	if (r)
 		return r;
 	parsed = dm_config_from_string(text);

@@ -85,17 +85,15 @@ static const json_t *lv_find(const json_t *view, const char *name)
 static bool tags_change(const json_t *lv, bool removes)
 {
 	const char *name = doc_text(lv, "name");
-	struct words command = { 3, { "lvchange", "-qq", name } };
+	ARGS_AUTO command = args_of("lvchange", "-qq", name);
 	json_auto_t *kinds = json_array();
-	char option[FINDING_DOCTOR_FIRST][64];
 
 	for (enum finding_id id = FINDING_NONE; id < FINDING_DOCTOR_FIRST; id++) {
 		if (removes ? finding_class(id) != CLASS_RISK :
 			      !doc_get(doc_get(lv, "risks"), finding_kind(id)))
 			continue;
-		(void)snprintf(option[id], sizeof(option[id]), "--%stag=" POLICY_TAG_ACCEPT "%s",
-			       removes ? "del" : "add", finding_kind(id));
-		word_add(&command, option[id]);
+		args_addf(&command, "--%stag=" POLICY_TAG_ACCEPT "%s", removes ? "del" : "add",
+			  finding_kind(id));
 		doc_append(kinds, json_string(finding_kind(id)));
 	}
 	if (!command_run(&command))
@@ -145,17 +143,13 @@ static json_t *setup_risks(const json_t *view, enum finding_id id, bool removes)
 static bool setup_tags_change(const json_t *view, const char *kind, const json_t *risks,
 			      bool removes)
 {
-	struct words command = { 2, { "vgchange", "-qq" } };
-	json_auto_t *options = json_array();
+	ARGS_AUTO command = args_of("vgchange", "-qq");
 
-	DOC_EACH(risk, risks) {
-		json_t *option = json_sprintf("--%stag=" POLICY_TAG_ACCEPT "%s",
-					      removes ? "del" : "add", doc_string(risk));
-
-		word_add(&command, doc_string(doc_append(options, option)));
-	}
+	DOC_EACH(risk, risks)
+		args_addf(&command, "--%stag=" POLICY_TAG_ACCEPT "%s", removes ? "del" : "add",
+			  doc_string(risk));
 	DOC_EACH(vg, doc_get(view, "vgs"))
-		word_add(&command, doc_text(vg, "name"));
+		args_add(&command, doc_text(vg, "name"));
 	if (json_array_size(risks) && !command_run(&command))
 		return false;
 	printf("%s: accepted risks: %s.\n", kind,

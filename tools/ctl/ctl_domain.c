@@ -104,7 +104,7 @@ static void overlaps_warn(const json_t *doc)
 	}
 }
 
-static int pvs_select(const struct inventory *inventory, char *list, struct words *command,
+static int pvs_select(const struct inventory *inventory, char *list, struct args *command,
 		      struct cm_errmsg *err)
 {
 	while (list) {
@@ -113,7 +113,7 @@ static int pvs_select(const struct inventory *inventory, char *list, struct word
 
 		INVENTORY_EACH(pv, inventory->pvs)
 			if (inventory_pv_is_named(word, pv))
-				word_add(command, pv->id.pv_uuid);
+				args_add(command, pv->id.pv_uuid);
 		if (command->count == before) {
 			cm_err_set(err, "%s has no PV \"%s\"; see pvs -o +uuid,tags",
 				   command->word[1], word);
@@ -128,11 +128,11 @@ static int domains_change(const struct call *call, struct inventory *inventory,
 {
 	const char *vg = call->names[0], *name = call->names[1];
 	const char *op = call->removes ? "remove" : "add";
-	struct words command = { 3, { "domain", vg, call->prefers ? "prefer" : op } };
+	ARGS_AUTO command = args_of("domain", vg, call->prefers ? "prefer" : op);
 	int r = 0;
 
 	if (name)
-		word_add(&command, name + (*name == '@'));
+		args_add(&command, name + (*name == '@'));
 	if (name && call->names[2])
 		r = pvs_select(inventory, call->names[2], &command, err);
 	if (r || command_run(&command))

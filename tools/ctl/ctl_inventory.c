@@ -2,6 +2,7 @@
 #include "tools/ctl/ctl_inventory.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -237,13 +238,13 @@ bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv)
 	return strcmp(word, ALL_MISSING) ? pv_matches(word, &pv->id) : pv->is_lost;
 }
 
-void inventory_device_add(const struct inventory *inventory, const struct inventory_pv *pv,
-			  struct words *command)
+void inventory_device_add(const struct inventory_pv *pv, struct args *command)
 {
-	char *word = dm_pool_zalloc(inventory->mem, 2 * strlen(pv->id.pv_device) + 1);
+	char word[2 * PATH_MAX], *end = word;
 
-	word_add(command, word ? word : pv->id.pv_device);
-	for (const char *at = pv->id.pv_device; word && *at; *word++ = *at++)
+	CM_ASSERT(strlen(pv->id.pv_device) < PATH_MAX);
+	for (const char *at = pv->id.pv_device; *at; *end++ = *at++)
 		if (*at == ':')
-			*word++ = '\\';
+			*end++ = '\\';
+	args_addf(command, "%.*s", (int)(end - word), word);
 }

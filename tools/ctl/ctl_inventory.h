@@ -67,8 +67,7 @@ void inventory_free(struct inventory *inventory);
 /* As pv_matches(), or ALL_MISSING, or its @array. */
 bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv);
 /* Adds @pv as an argument for allocation, where a colon would begin an extent range. */
-void inventory_device_add(const struct inventory *inventory, const struct inventory_pv *pv,
-			  struct words *command);
+void inventory_device_add(const struct inventory_pv *pv, struct args *command);
 
 static inline bool inventory_pv_is_absent(const struct inventory_pv *pv)
 {

@@ -10,8 +10,6 @@
 #include "lib/report/overview/doc.h"
 #include "tools/ctl/ctl_command.h"
 
-#define CHOICE_BYTES 48
-
 static const char *activation_name(struct vg_policy policy)
 {
 	return policy.is_local ? "local" : "cluster";
@@ -106,31 +104,39 @@ static void text_print(const struct screen *screen, const char *vg, const struct
 	lvs_print(screen, vg, survey);
 }
 
-/* Leaves @wanted, which may be NULL, as the only tag with @prefix. */
-static void tag_replace(const char *const *tags, const char *prefix, const char *wanted,
-			struct words *command)
+/* Adds the options that leave one tag with @prefix, which ends in @value, or with NULL none. */
+static void tag_replace(const char *const *tags, const char *prefix, const char *value,
+			struct args *command)
 {
 	for (; *tags; tags++) {
-		if (wanted && !strcmp(*tags, wanted)) {
-			wanted = NULL;
-		} else if (!strncmp(*tags, prefix, strlen(prefix))) {
-			word_add(command, "--deltag");
-			word_add(command, *tags);
-		}
+		if (strncmp(*tags, prefix, strlen(prefix)) != 0)
+			continue;
+		if (value && !strcmp(*tags + strlen(prefix), value))
+			value = NULL;
+		else
+			args_add_all(command, "--deltag", *tags);
 	}
-	if (wanted) {
-		word_add(command, "--addtag");
-		word_add(command, wanted);
+	if (value) {
+		args_add(command, "--addtag");
+		args_addf(command, "%s%s", prefix, value);
 	}
 }
 
-static void choice_replace(const struct vg_survey *survey, const char *prefix, const char *choice,
-			   char tag[CHOICE_BYTES], struct words *command)
+static void number_replace(const struct vg_survey *survey, const char *prefix, uint32_t number,
+			   bool keeps_zero, struct args *command)
 {
-	if (!choice)
-		return;
-	(void)snprintf(tag, CHOICE_BYTES, "%s%s", prefix, choice);
-	tag_replace(survey->tag, prefix, strcmp(choice, "default") != 0 ? tag : NULL, command);
+	char value[16];
+
+	(void)snprintf(value, sizeof(value), "%u", number);
+	tag_replace(survey->tag, prefix, number || keeps_zero ? value : NULL, command);
+}
+
+static void choice_replace(const struct vg_survey *survey, const char *prefix, const char *choice,
+			   struct args *command)
+{
+	if (choice)
+		tag_replace(survey->tag, prefix, strcmp(choice, "default") ? choice : NULL,
+			    command);
 }
 
 int policy_read(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
@@ -148,36 +154,27 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 {
 	const struct vg_survey *survey = &inventory->survey;
 	const char *vg = call->names[0];
-	struct words command = { 3, { "vgchange", "-qq", vg } };
-	char tag[sizeof(POLICY_TAG_MIRRORS) + 10];
-	char copy_tag[CHOICE_BYTES], snapshots_tag[CHOICE_BYTES];
-	char fence_tag[sizeof(POLICY_TAG_FENCE) + 10];
-	char deadline_tag[sizeof(POLICY_TAG_DEADLINE) + 10];
+	ARGS_AUTO command = args_of("vgchange", "-qq", vg);
+	size_t before = command.count;
 
 	if (call->mirrors >= survey->domain_count) {
 		cm_err_set(err, "--mirrors %u needs %u failure domains, and %s has %u",
 			   call->mirrors, call->mirrors + 1, vg, survey->domain_count);
 		return -EINVAL;
 	}
-	(void)snprintf(tag, sizeof(tag), POLICY_TAG_MIRRORS "%u", call->mirrors);
 	if (call->sets_mirrors)
-		tag_replace(survey->tag, POLICY_TAG_MIRRORS, call->mirrors ? tag : NULL, &command);
+		number_replace(survey, POLICY_TAG_MIRRORS, call->mirrors, false, &command);
 	if (call->activation)
 		tag_replace(survey->tag, POLICY_TAG_ACTIVATION,
-			    strcmp(call->activation, "local") ? NULL : POLICY_TAG_LOCAL, &command);
-	choice_replace(survey, POLICY_TAG_COPY, call->copy_buffers, copy_tag, &command);
-	choice_replace(survey, POLICY_TAG_SNAPSHOTS, call->snapshot_mirrors, snapshots_tag,
-		       &command);
-	(void)snprintf(fence_tag, sizeof(fence_tag), POLICY_TAG_FENCE "%u", call->fence_after_s);
+			    strcmp(call->activation, "local") ? NULL : "local", &command);
+	choice_replace(survey, POLICY_TAG_COPY, call->copy_buffers, &command);
+	choice_replace(survey, POLICY_TAG_SNAPSHOTS, call->snapshot_mirrors, &command);
 	if (call->sets_fence)
-		tag_replace(survey->tag, POLICY_TAG_FENCE, call->fence_after_s ? fence_tag : NULL,
-			    &command);
-	(void)snprintf(deadline_tag, sizeof(deadline_tag), POLICY_TAG_DEADLINE "%u",
-		       call->io_deadline_s);
+		number_replace(survey, POLICY_TAG_FENCE, call->fence_after_s, false, &command);
 	/* The tag stays with 0, because nodes look for holds only in a VG that has it. */
 	if (call->sets_deadline && (call->io_deadline_s || survey->policy.may_have_holds))
-		tag_replace(survey->tag, POLICY_TAG_DEADLINE, deadline_tag, &command);
-	if (command.count == 3)
+		number_replace(survey, POLICY_TAG_DEADLINE, call->io_deadline_s, true, &command);
+	if (command.count == before)
 		return 0;
 	if (command_run(&command))
 		return policy_read(inventory, vg, err);

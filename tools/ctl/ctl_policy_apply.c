@@ -119,6 +119,7 @@ void policy_check_copies(struct inventory *inventory)
 static void synchronize(const struct inventory_mirror *mirror)
 {
 	const struct mir *mir = mirror->mir;
+	ARGS_AUTO command = args_of("lvconvert", mirror->name);
 	int lease;
 	struct cm_errmsg err;
 	int r = temporary_activate_leased(mir->vg_name, mir->top_name, mir->top_dm_uuid, &lease,
@@ -126,7 +127,7 @@ static void synchronize(const struct inventory_mirror *mirror)
 
 	if (r && r != -EAGAIN)	/* lvconvert reaches a node that has it exclusively */
 		(void)fprintf(stderr, "cmirrorctl: %s: %s\n", mirror->name, err.text);
-	else if (command_run(&(struct words){ 2, { "lvconvert", mirror->name } }))
+	else if (command_run(&command))
 		for (unsigned int ms = 0; ms < RECORD_WAIT_MS && legs_of(mirror) == SYNCHRONIZING;
 		     ms += POLL_MS)
 			(void)poll(NULL, 0, POLL_MS);
@@ -137,12 +138,12 @@ static void synchronize(const struct inventory_mirror *mirror)
 
 static bool convert(const char *vg, const struct survey_lv *lv, uint32_t mirrors, const char *log)
 {
-	char name[sizeof(struct name_lv)], count[32];
+	ARGS_AUTO command = args_of("lvconvert", "-qq", "--yes", "--background", "--type=mirror",
+				    log);
 
-	(void)snprintf(name, sizeof(name), "%s/%s", vg, lv->name);
-	(void)snprintf(count, sizeof(count), "--mirrors=%u", MAX(mirrors, lv->legs - 1));
-	return command_run(&(struct words){ 8, { "lvconvert", "-qq", "--yes", "--background",
-						 "--type=mirror", log, count, name } });
+	args_addf(&command, "--mirrors=%u", MAX(mirrors, lv->legs - 1));
+	args_addf(&command, "%s/%s", vg, lv->name);
+	return command_run(&command);
 }
 
 static bool has_array_of_several(const struct inventory *inventory)

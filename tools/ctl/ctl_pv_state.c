@@ -3,11 +3,11 @@
 
 #include <stdio.h>
 
+#include "base/args.h"
 #include "lib/daemon/paths.h"
 #include "lib/lvm/hung_devices.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/vgtext.h"
-#include "tools/ctl/ctl_command.h"
 
 #define TIMEOUT_S 60
 
@@ -25,7 +25,7 @@ static bool unchanged_warn(const char *vg, bool is_offline, const char *reason)
 
 bool pv_state_set(const struct inventory *inventory, bool is_offline)
 {
-	struct words command = { 3, { "pvstate", NULL, is_offline ? "offline" : "online" } };
+	ARGS_AUTO command = {};
 	struct cm_errmsg err;
 	bool has_hung = is_offline && hung_devices_review(), is_done = true;
 
@@ -33,18 +33,20 @@ bool pv_state_set(const struct inventory *inventory, bool is_offline)
 		bool is_due = pv->is_selected && pv_state_is_offline(pv) != is_offline;
 
 		/* It may be absent because it hangs, and then it may hang a commit. */
-		if (is_due && has_hung && inventory_pv_is_absent(pv))
+		if (is_due && has_hung && inventory_pv_is_absent(pv)) {
 			is_done = unchanged_warn(pv->vg, is_offline, "a disk hangs");
-		else if (is_due)
-			word_add(&command, pv->id.pv_uuid);
-		if (command.count == 3 ||
-		    (pv->next && pv->next->vg == pv->vg && command.count < WORDS_MAX))
+		} else if (is_due) {
+			if (!command.count)
+				args_add_all(&command, "pvstate", pv->vg,
+					     is_offline ? "offline" : "online");
+			args_add(&command, pv->id.pv_uuid);
+		}
+		/* Each VG gets one command, after its last PV. */
+		if (!command.count || (pv->next && pv->next->vg == pv->vg))
 			continue;
-		command.word[1] = pv->vg;
-		command.word[command.count] = NULL;
-		command.count = 3;
-		if (lvm_cmd_run_at(CMLVM_PATH, (char *const *)command.word, TIMEOUT_S, NULL, &err))
+		if (lvm_cmd_run_at(CMLVM_PATH, command.word, TIMEOUT_S, NULL, &err))
 			is_done = unchanged_warn(pv->vg, is_offline, err.text);
+		args_free(&command);
 	}
 	return is_done;
 }

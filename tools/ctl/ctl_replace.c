@@ -128,22 +128,21 @@ static bool offline_end(struct call call, const struct mir *mir, const struct mi
 static bool leg_reuse(const struct replacement *job, const struct inventory_mirror *mirror,
 		      const struct mir_sub *leg)
 {
-	struct words command = { 5, { "lvconvert", "--repair", "--yes", "--background",
-				      mirror->name } };
+	ARGS_AUTO command = args_of("lvconvert", "--repair", "--yes", "--background", mirror->name);
+	ARGS_AUTO removal = args_of("lvconvert", "--repair", "--force", mirror->name);
 
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		if (!pv->is_old && !pv->is_new && mir_sub_uses_pv(leg, pv->id.pv_uuid))
-			inventory_device_add(&job->inventory, pv, &command);
-	if (!offline_end(*job->call, mirror->mir, leg) ||
-	    !command_run(&(struct words){ 4, { "lvconvert", "--repair", "--force",
-					       mirror->name } }))
+			inventory_device_add(pv, &command);
+	if (!offline_end(*job->call, mirror->mir, leg) || !command_run(&removal))
 		return false;
 	return allocation_run(job, &command);
 }
 
 static bool leg_replace(const struct replacement *job, const struct inventory_mirror *mirror)
 {
-	struct words command = { 4, { "lvconvert", "--yes", "--background", mirror->name } };
+	ARGS_AUTO command = args_of("lvconvert", "--yes", "--background", mirror->name);
+	ARGS_AUTO move_abort = args_of("pvmove", "--abort", "--name", mirror->name);
 	struct replacement now = *job;	/* the mirrors before this one have taken extents */
 	const struct mir_sub *reused;
 
@@ -151,17 +150,13 @@ static bool leg_replace(const struct replacement *job, const struct inventory_mi
 	reused = leg_to_reuse(replacement_read(&now) ? job : &now, mirror->mir);
 	inventory_free(&now.inventory);
 	/* The array has died during its replacement. */
-	if (mirror->mir->move &&
-	    !command_run(&(struct words){ 4, { "pvmove", "--abort", "--name", mirror->name } }))
+	if (mirror->mir->move && !command_run(&move_abort))
 		return false;
 	if (reused)
 		return leg_reuse(job, mirror, reused);
-	INVENTORY_EACH(pv, job->inventory.pvs) {
-		if (!pv->is_old || !mirror_uses(mirror->mir, pv))
-			continue;
-		word_add(&command, "--replace");
-		word_add(&command, pv->id.pv_uuid);
-	}
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (pv->is_old && mirror_uses(mirror->mir, pv))
+			args_add_all(&command, "--replace", pv->id.pv_uuid);
 	return allocation_run(job, &command);
 }
 
@@ -182,8 +177,10 @@ static bool needs_sync(const struct replacement *job, const struct mir *mir)
 
 static bool sync_await(const struct replacement *job, const struct inventory_mirror *mirror)
 {
+	ARGS_AUTO command = args_of("lvconvert", mirror->name);
+
 	(void)job;
-	return command_run(&(struct words){ 2, { "lvconvert", mirror->name } });
+	return command_run(&command);
 }
 
 static bool needs_move(const struct replacement *job, const struct mir *mir)
@@ -222,30 +219,29 @@ static bool has_leg_only_on_new(const struct replacement *job, const struct mir 
 }
 
 static bool leg_move_elsewhere(const struct replacement *job, const struct inventory_mirror *mirror,
-			       struct words command)
+			       struct args *command)
 {
-	size_t before = command.count;
+	size_t before = command->count;
 
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		if (!pv->is_old && !pv->is_new && !pv->id.is_missing)
-			inventory_device_add(&job->inventory, pv, &command);
-	if (command.count == before || !has_leg_only_on_new(job, mirror->mir))
+			inventory_device_add(pv, command);
+	if (command->count == before || !has_leg_only_on_new(job, mirror->mir))
 		return false;
 	printf("%s: has a leg on a new PV already; moving to the other PVs.\n", mirror->name);
-	return command_run(&command);
+	return command_run(command);
 }
 
 /* The PVs are in the same order each time, so an interrupted move is the first to be continued. */
 static bool leg_move(const struct replacement *job, const struct inventory_mirror *mirror)
 {
 	INVENTORY_EACH(pv, job->inventory.pvs) {
-		struct words command = { 3, { "pvmove", "--name", mirror->name } }, to_new;
+		ARGS_AUTO command = args_of("pvmove", "--name", mirror->name);
 
 		if (!pv->is_old || !mirror_uses(mirror->mir, pv))
 			continue;
-		inventory_device_add(&job->inventory, pv, &command);
-		to_new = command;
-		if (!allocation_run(job, &to_new) && !leg_move_elsewhere(job, mirror, command))
+		inventory_device_add(pv, &command);
+		if (!allocation_run(job, &command) && !leg_move_elsewhere(job, mirror, &command))
 			return false;
 	}
 	return true;
@@ -356,12 +352,12 @@ static int other_lvs_move(struct replacement *job)
 	int r;
 
 	INVENTORY_EACH(pv, has_mirror_to_move(job) ? NULL : job->inventory.pvs) {
-		struct words command = { 1, { "pvmove" } };
+		ARGS_AUTO command = args_of("pvmove");
 
 		if (has_failed || !pv->is_old || !pv->is_used)
 			continue;
 		printf("%s: moving the other LVs.\n", pv->id.pv_device);
-		inventory_device_add(&job->inventory, pv, &command);
+		inventory_device_add(pv, &command);
 		has_failed = !allocation_run(job, &command);
 	}
 	r = replacement_read(job);
@@ -470,13 +466,12 @@ static bool is_beside_new(const struct replacement *job, const struct inventory_
 /* A leg that had lost one of its PVs may need the room on the rest of its domain. */
 static void leg_restore(const struct replacement *job, const struct inventory_mirror *lv)
 {
-	struct words command = { 5, { "lvconvert", "--repair", "--yes", "--background",
-				      lv->name } };
+	ARGS_AUTO command = args_of("lvconvert", "--repair", "--yes", "--background", lv->name);
 
 	printf("%s: adding the leg that a repair has removed.\n", lv->name);
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		if (is_beside_new(job, pv))
-			inventory_device_add(&job->inventory, pv, &command);
+			inventory_device_add(pv, &command);
 	(void)allocation_run(job, &command);
 }
 
@@ -540,10 +535,12 @@ int verb_replace(const struct call *call, struct cm_errmsg *err)
 		return -EINVAL;
 	}
 	for (char *list = call->names[1]; list;)
-		word_add(&job.old, strsep(&list, ","));
+		args_add(&job.old, strsep(&list, ","));
 	for (char *list = call->names[2]; list;)
-		word_add(&job.new, strsep(&list, ","));
+		args_add(&job.new, strsep(&list, ","));
 	r = replacement_run(&job);
 	inventory_free(&job.inventory);
+	args_free(&job.old);
+	args_free(&job.new);
 	return r;
 }

@@ -11,10 +11,10 @@
 /* Tells a PV that replace has made unallocatable from one that the administrator has. */
 #define TAG_RETIRING "cmirror_retiring"
 
-static bool words_name(const struct words *words, const struct inventory_pv *pv)
+static bool words_name(const struct args *words, const struct inventory_pv *pv)
 {
-	for (const char *const *word = words->word; *word; word++)
-		if (inventory_pv_is_named(*word, pv))
+	for (size_t i = 0; i < words->count; i++)
+		if (inventory_pv_is_named(words->word[i], pv))
 			return true;
 	return false;
 }
@@ -63,19 +63,28 @@ static bool is_domain(const struct replacement *job, const char *word)
 }
 
 /* An earlier run may have removed an old PV already, but a typing error must not pass as that. */
+static const char *unknown_word(const struct replacement *job)
+{
+	for (size_t i = 0; i < job->old.count; i++) {
+		const char *word = job->old.word[i];
+
+		if (!vg_has(job, word) && !is_device(word) && !is_domain(job, word) &&
+		    strcmp(word, ALL_MISSING) != 0)
+			return word;
+	}
+	for (size_t i = 0; i < job->new.count; i++)
+		if (!vg_has(job, job->new.word[i]) && !is_device(job->new.word[i]))
+			return job->new.word[i];
+	return NULL;
+}
+
 int replacement_check(const struct replacement *job)
 {
-	const char *const *word;
+	const char *unknown = unknown_word(job);
 
-	for (word = job->old.word; *word; word++)
-		if (!vg_has(job, *word) && !is_device(*word) && !is_domain(job, *word) &&
-		    strcmp(*word, ALL_MISSING) != 0)
-			break;
-	if (!*word)
-		for (word = job->new.word; *word && (vg_has(job, *word) || is_device(*word));)
-			word++;
-	if (*word) {
-		cm_err_set(job->err, "%s has no PV \"%s\"; see pvs -o +uuid,tags", job->vg, *word);
+	if (unknown) {
+		cm_err_set(job->err, "%s has no PV \"%s\"; see pvs -o +uuid,tags", job->vg,
+			   unknown);
 		return -ENOENT;
 	}
 	INVENTORY_EACH(pv, job->inventory.pvs) {
@@ -90,7 +99,7 @@ int replacement_check(const struct replacement *job)
 }
 
 /* For a step on which the later ones depend. */
-static int vg_change(struct replacement *job, const struct words *command)
+static int vg_change(struct replacement *job, const struct args *command)
 {
 	if (command_run(command))
 		return replacement_read(job);
@@ -101,19 +110,22 @@ static int vg_change(struct replacement *job, const struct words *command)
 
 int new_pvs_add(struct replacement *job)
 {
-	struct words command = { 2, { "vgextend", job->vg } };
+	ARGS_AUTO command = args_of("vgextend", job->vg);
+	size_t before = command.count;
 
-	for (const char **word = job->new.word; *word; word++) {
-		if (vg_has(job, *word))
+	for (size_t i = 0; i < job->new.count; i++) {
+		const char *device = job->new.word[i];
+
+		if (vg_has(job, device))
 			continue;
-		if (former_pv_release(job->call, &job->inventory, *word, job->err))
+		if (former_pv_release(job->call, &job->inventory, device, job->err))
 			return -EBUSY;
-		word_add(&command, *word);
+		args_add(&command, device);
 	}
-	if (command.count == 2)
+	if (command.count == before)
 		return 0;
 	if (job->call->is_confirmed)
-		word_add(&command, "--yes");
+		args_add(&command, "--yes");
 	return vg_change(job, &command);
 }
 
@@ -178,7 +190,8 @@ static bool is_on_other_domain(const struct replacement *job, const struct inven
 int domain_inherit(struct replacement *job)
 {
 	const char *domain = job->new.count ? old_domain(job) : NULL;
-	struct words command = { 4, { "domain", job->vg, "add", domain } };
+	ARGS_AUTO command = args_of("domain", job->vg, "add", domain);
+	size_t before = command.count;
 
 	INVENTORY_EACH(pv, domain ? job->inventory.pvs : NULL) {
 		if (!pv->is_new || pv->domain != pv->id.pv_uuid)
@@ -190,20 +203,20 @@ int domain_inherit(struct replacement *job)
 			continue;
 		}
 		printf("%s joins the failure domain %s.\n", pv->id.pv_device, domain);
-		word_add(&command, pv->id.pv_uuid);
+		args_add(&command, pv->id.pv_uuid);
 	}
-	return command.count > 4 ? vg_change(job, &command) : 0;
+	return command.count > before ? vg_change(job, &command) : 0;
 }
 
 int old_pvs_close(struct replacement *job)
 {
-	struct words command = { 4, { "pvchange", "-qq", "--allocatable=n",
-				      "--addtag=" TAG_RETIRING } };
+	ARGS_AUTO command = args_of("pvchange", "-qq", "--allocatable=n", "--addtag=" TAG_RETIRING);
+	size_t before = command.count;
 
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		if (pv->is_old && pv->free_sect && !pv->id.is_missing)
-			inventory_device_add(&job->inventory, pv, &command);
-	if (command.count == 4)
+			inventory_device_add(pv, &command);
+	if (command.count == before)
 		return 0;
 	(void)command_run(&command);
 	return replacement_read(job);
@@ -211,20 +224,21 @@ int old_pvs_close(struct replacement *job)
 
 void pvs_reopen(const struct replacement *job, bool are_old)
 {
-	struct words command = { 4, { "pvchange", "-qq", "--allocatable=y",
-				      "--deltag=" TAG_RETIRING } };
+	ARGS_AUTO command = args_of("pvchange", "-qq", "--allocatable=y", "--deltag=" TAG_RETIRING);
+	size_t before = command.count;
 
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		if ((are_old ? pv->is_old : pv->is_new) && !inventory_pv_is_absent(pv) &&
 		    mir_tags_have(pv->id.pv_tag, TAG_RETIRING))
-			inventory_device_add(&job->inventory, pv, &command);
-	if (command.count > 4)
+			inventory_device_add(pv, &command);
+	if (command.count > before)
 		(void)command_run(&command);
 }
 
 int old_pvs_remove(struct replacement *job, bool are_missing)
 {
-	struct words command = { 2, { "vgreduce", job->vg } };
+	ARGS_AUTO command = args_of("vgreduce", job->vg);
+	size_t before = command.count;
 	bool has_any = false;
 	int r;
 
@@ -242,22 +256,22 @@ int old_pvs_remove(struct replacement *job, bool are_missing)
 				   pv->id.pv_uuid, pv->id.pv_device, job->vg);
 			return -EBUSY;
 		}
-		if (!are_missing || command.count == 2)
-			word_add(&command, are_missing ? "--removemissing" : pv->id.pv_device);
+		if (!are_missing || command.count == before)
+			args_add(&command, are_missing ? "--removemissing" : pv->id.pv_device);
 	}
-	return command.count > 2 ? vg_change(job, &command) : 0;
+	return command.count > before ? vg_change(job, &command) : 0;
 }
 
 /* Without any destination, LVM could choose another old PV. */
-bool allocation_run(const struct replacement *job, struct words *command)
+bool allocation_run(const struct replacement *job, const struct args *command)
 {
-	size_t before = command->count;
+	ARGS_AUTO whole = args_of_list((const char *const *)command->word);
 
 	INVENTORY_EACH(pv, job->inventory.pvs)
 		if (pv->is_new)
-			inventory_device_add(&job->inventory, pv, command);
-	if (command->count > before)
-		return command_run(command);
+			inventory_device_add(pv, &whole);
+	if (whole.count > command->count)
+		return command_run(&whole);
 	(void)fprintf(stderr, "cmirrorctl: %s has no other PV; name a new one\n", job->vg);
 	return false;
 }

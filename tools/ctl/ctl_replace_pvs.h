@@ -13,7 +13,7 @@
 
 struct replacement {
 	const char *vg;
-	struct words old, new;
+	struct args old, new;
 	json_t *old_uuids;		/* a PV that fails loses its device name and array */
 	json_t *losses;			/* UUIDs of the PVs and legs known to have failed */
 	const struct call *call;
@@ -38,7 +38,7 @@ void pvs_reopen(const struct replacement *job, bool are_old);
 /* Either those that are missing, or the others. -EBUSY if an LV uses one. */
 int old_pvs_remove(struct replacement *job, bool are_missing);
 
-/* As command_run(), after it has added the new PVs to @command. */
-bool allocation_run(const struct replacement *job, struct words *command);
+/* Runs @command with the new PVs as its last arguments. The result is that of command_run(). */
+bool allocation_run(const struct replacement *job, const struct args *command);
 
 #endif

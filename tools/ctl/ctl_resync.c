@@ -69,6 +69,7 @@ int verb_rate(const struct call *call, struct cm_errmsg *err)
 static bool resync_start(const struct call *call, const char *name, struct cm_errmsg *err)
 {
 	struct mir *mir;
+	ARGS_AUTO command = args_of("lvchange", "--yes", "--resync", name);
 	bool is_started;
 
 	cm_err_set(err, "nothing was copied");
@@ -77,7 +78,7 @@ static bool resync_start(const struct call *call, const char *name, struct cm_er
 		return false;
 	if (source_prepare(call, name, &mir, err))
 		return false;
-	is_started = command_run(&(struct words){ 4, { "lvchange", "--yes", "--resync", name } });
+	is_started = command_run(&command);
 	if (is_started)
 		printf("%s: all regions are copied from %s while the mirror is active.\n", name,
 		       mir->leg->lv_name);

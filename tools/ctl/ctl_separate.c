@@ -2,7 +2,6 @@
 #include "tools/ctl/ctl_separate.h"
 
 #include <inttypes.h>
-#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -81,17 +80,19 @@ static bool home_choose(struct separation *s)
 static bool leg_move(const struct separation *s, uint32_t nr, const struct inventory_pv *from)
 {
 	const char *lv = s->mir->lv_name;	/* which takes the log copy along */
-	struct words command = { 3, { "pvmove", "--alloc=anywhere", "--name" } };
+	ARGS_AUTO command = args_of("pvmove", "--alloc=anywhere", "--name");
+	size_t before;
 
 	for_each_leg(other, s->mir->is_plain ? 0 : mir_real_legs(s->mir) & ~leg_bit(nr))
 		if (mir_sub_uses_pv(&s->mir->leg[other], from->id.pv_uuid))
 			lv = s->mir->leg[nr].lv_name;
-	word_add(&command, lv);
-	inventory_device_add(s->inventory, from, &command);
+	args_add(&command, lv);
+	inventory_device_add(from, &command);
+	before = command.count;
 	INVENTORY_EACH(pv, s->inventory->pvs)
 		if (pv->free_sect && s->home[nr] && !strcmp(array_of(s, pv), s->home[nr]))
-			inventory_device_add(s->inventory, pv, &command);
-	return command.count > 5 && command_run(&command);
+			inventory_device_add(pv, &command);
+	return command.count > before && command_run(&command);
 }
 
 bool legs_separate_step(const struct inventory *inventory, const struct mir *mir)
@@ -192,22 +193,22 @@ static bool tail_move(const struct separation *s, const struct mir_sub *leg, uin
 	uint64_t moved_sect = len_sect > sect ? sect : extent_sect;
 	uint64_t needed_sect = len_sect > sect ? sect : sect + extent_sect;
 	uint64_t first_sect = seg->area->off_sect + len_sect - moved_sect;
-	struct words command = { 4, { "pvmove", "--alloc=anywhere", "--name", leg->lv_name } };
+	ARGS_AUTO command = args_of("pvmove", "--alloc=anywhere", "--name", leg->lv_name);
 	const struct inventory_pv *from = s->inventory->pvs;
-	char source[PATH_MAX];
+	ARGS_AUTO source = {};
+	size_t before;
 
 	while (strcmp(from->id.pv_uuid, seg->area->pv_uuid) != 0)
 		from = from->next;
-	inventory_device_add(s->inventory, from, &command);
-	(void)snprintf(source, sizeof(source), "%s:%" PRIu64 "+%" PRIu64, command.word[4],
-		       (first_sect - from->start_sect) / extent_sect,
-		       moved_sect / extent_sect);
-	command.word[4] = source;
+	inventory_device_add(from, &source);
+	args_addf(&command, "%s:%" PRIu64 "+%" PRIu64, source.word[0],
+		  (first_sect - from->start_sect) / extent_sect, moved_sect / extent_sect);
+	before = command.count;
 	INVENTORY_EACH(pv, s->inventory->pvs)
 		if (pv->free_sect >= needed_sect && !strcmp(array_of(s, pv), array_of(s, from)) &&
 		    !holds_any_leg(s->mir, pv))
-			inventory_device_add(s->inventory, pv, &command);
-	return command.count > 5 && command_run(&command);
+			inventory_device_add(pv, &command);
+	return command.count > before && command_run(&command);
 }
 
 bool log_room_step(const struct inventory *inventory, const struct mir *mir)

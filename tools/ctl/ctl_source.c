@@ -45,8 +45,9 @@ int source_prepare(const struct call *call, const char *name, struct mir **mir,
 		   struct cm_errmsg *err)
 {
 	struct name_lv lv = name_as_lv(name);
+	ARGS_AUTO command = args_of("firstleg", lv.text, call->from);
 
-	if (call->from && !command_run(&(struct words){ 3, { "firstleg", lv.text, call->from } })) {
+	if (call->from && !command_run(&command)) {
 		cm_err_set(err, "nothing was copied");
 		return -ECANCELED;
 	}

@@ -6,28 +6,30 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "base/args.h"
 #include "base/block_path.h"
 #include "base/clock.h"
 #include "base/sysfs.h"
 #include "lib/daemon/paths.h"
 #include "tools/ctl/ctl_cluster.h"
-#include "tools/ctl/ctl_command.h"
 
 #define LVS_SHOWN 10U	/* for each cause */
 
-/* The view has one name for each device. */
-static json_t *word_resolve(const char *word)
+/* Adds @word, but for a device the one name that the view has for it. */
+static void loss_add(struct args *losses, const char *word)
 {
 	char name[256];
 	struct stat st;
 
-	if (*word != '/' || stat(word, &st) || !S_ISBLK(st.st_mode))
-		return json_string_nocheck(word);
-	if (cm_sysfs_line(name, sizeof(name), "/sys/dev/block/%u:%u/dm/name", major(st.st_rdev),
-			  minor(st.st_rdev)))
-		return json_sprintf("/dev/mapper/%s", name);
-	block_path(st.st_rdev, name);
-	return json_string(name);
+	if (*word != '/' || stat(word, &st) || !S_ISBLK(st.st_mode)) {
+		args_add(losses, word);
+	} else if (cm_sysfs_line(name, sizeof(name), "/sys/dev/block/%u:%u/dm/name",
+				 major(st.st_rdev), minor(st.st_rdev))) {
+		args_addf(losses, "/dev/mapper/%s", name);
+	} else {
+		block_path(st.st_rdev, name);
+		args_add(losses, name);
+	}
 }
 
 static void group_print(const struct call *call, const json_t *lvs)
@@ -69,23 +71,20 @@ static bool is_safe(const json_t *doc)
 
 int verb_what_if(const struct call *call, struct cm_errmsg *err)
 {
-	json_auto_t *names = json_array();
 	json_auto_t *doubts = json_array();
 	json_auto_t *answers = NULL;
 	json_auto_t *doc = NULL;
-	struct words losses = { 0 };
+	ARGS_AUTO losses = {};
 	int r;
 
 	for (char **name = call->names; *name; name++)
 		for (char *list = *name; list;)
-			word_add(&losses,
-				 doc_string(doc_append(names, word_resolve(strsep(&list, ",")))));
-	cm_err_set(err, "too many arguments");
-	r = losses.count > WORDS_MAX ? -E2BIG : cluster_ask(&answers, err);
+			loss_add(&losses, strsep(&list, ","));
+	r = cluster_ask(&answers, err);
 	r = r ?: overview_ask_changed_vgs(CLVMD_SOCKET, cm_clock_ms(), &answers, doubts, err);
 	if (r)
 		return r;
-	doc = overview_what_if(answers, (char *const *)losses.word, err);
+	doc = overview_what_if(answers, losses.word ?: (char *[]){ NULL }, err);
 	if (!doc)
 		return -ENOENT;
 	(void)json_array_extend(doc_array(doc, "doubts"), doubts);

@@ -9,11 +9,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/args.h"
 #include "base/clock.h"
 #include "base/process.h"
 #include "tools/notify/message.h"
-
-#define ARGUMENTS_MAX (CONF_TOKEN_BYTES / 2 + 8)
 
 const char *const channel_names[CHANNEL_END] = { "mail", "program" };
 
@@ -58,20 +57,12 @@ static int spawn(struct delivery *delivery, const char *const *argv, const char 
 static int mail_start(struct delivery *delivery, const struct notify_conf *conf, const char *text,
 		      struct cm_errmsg *err)
 {
-	const char *argv[ARGUMENTS_MAX] = { conf->sendmail, "-i" };
-	size_t count = 2;
+	ARGS_AUTO command = args_of(conf->sendmail, "-i");
 
-	if (*conf->mail_from) {
-		argv[count++] = "-f";
-		argv[count++] = conf->mail_from;
-	}
-	for (char *rest = strdupa(conf->mail); rest;) {
-		const char *address = strsep(&rest, NOTIFY_ADDRESS_SEPARATORS);
-
-		if (*address)
-			argv[count++] = address;
-	}
-	return spawn(delivery, argv, text, err);
+	if (*conf->mail_from)
+		args_add_all(&command, "-f", conf->mail_from);
+	args_split(&command, conf->mail, NOTIFY_ADDRESS_SEPARATORS);
+	return spawn(delivery, (const char *const *)command.word, text, err);
 }
 
 int delivery_start(struct delivery *delivery, const struct notify_conf *conf,
