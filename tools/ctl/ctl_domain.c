@@ -24,7 +24,7 @@ static void pv_add(json_t *domains, const struct inventory_pv *pv)
 {
 	const char *device = *pv->id.pv_device == '/' ? pv->id.pv_device : NULL;
 	const char *name = pv->shares_array ? pv->array : device ?: pv->id.pv_uuid;
-	json_t *domain = domain_get(domains, pv->domain == pv->id.pv_uuid ? name : pv->domain,
+	json_t *domain = domain_get(domains, inventory_pv_has_domain(pv) ? pv->domain : name,
 				    array_basis_word(pv->basis));
 	json_t *entry = doc_append(doc_get(domain, "pvs"), json_object());
 

@@ -69,6 +69,12 @@ bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv);
 /* Adds @pv as an argument for allocation, where a colon would begin an extent range. */
 void inventory_device_add(const struct inventory_pv *pv, struct args *command);
 
+/* A PV without a declared failure domain is a domain of its own, which has its UUID as a name. */
+static inline bool inventory_pv_has_domain(const struct inventory_pv *pv)
+{
+	return pv->domain != pv->id.pv_uuid;
+}
+
 static inline bool inventory_pv_is_absent(const struct inventory_pv *pv)
 {
 	return *pv->id.pv_device != '/';

@@ -8,7 +8,7 @@
 #include "lib/mirror/failure_domain.h"
 #include "tools/ctl/ctl_former_pv.h"
 
-/* Tells a PV that replace has made unallocatable from one that the administrator has. */
+/* This tag marks a PV that replace, and not the administrator, has made unallocatable. */
 #define TAG_RETIRING "cmirror_retiring"
 
 static bool words_name(const struct args *words, const struct inventory_pv *pv)
@@ -27,7 +27,6 @@ static bool vg_has(const struct replacement *job, const char *word)
 	return false;
 }
 
-/* A new PV may have the tag of the old ones. */
 int replacement_read(struct replacement *job)
 {
 	struct cm_errmsg err;
@@ -38,6 +37,7 @@ int replacement_read(struct replacement *job)
 	if (r)
 		*job->err = err;
 	INVENTORY_EACH(pv, job->inventory.pvs) {
+		/* The list of new PVs wins, because a new PV may have the tag of the old ones. */
 		bool is_named = words_name(&job->new, pv) && !pv->id.is_missing;
 
 		pv->is_old = !is_named && (words_name(&job->old, pv) ||
@@ -58,11 +58,14 @@ static bool is_device(const char *word)
 
 static bool is_domain(const struct replacement *job, const char *word)
 {
-	return word && *word == '@' &&
+	return *word == '@' &&
 	       domain_of_pv(job->inventory.vg_tag, (const char *[]){ word + 1, NULL }, NULL);
 }
 
-/* An earlier run may have removed an old PV already, but a typing error must not pass as that. */
+/*
+ * Returns the first argument that names nothing, or NULL. An earlier run may have removed an old PV
+ * already, but a typing error must not pass as that.
+ */
 static const char *unknown_word(const struct replacement *job)
 {
 	for (size_t i = 0; i < job->old.count; i++) {
@@ -98,7 +101,7 @@ int replacement_check(const struct replacement *job)
 	return 0;
 }
 
-/* For a step on which the later ones depend. */
+/* Runs @command and reads the VG again. A failure is an error, because later steps depend on it. */
 static int vg_change(struct replacement *job, const struct args *command)
 {
 	if (command_run(command))
@@ -129,7 +132,7 @@ int new_pvs_add(struct replacement *job)
 	return vg_change(job, &command);
 }
 
-/* The one declared domain of all old PVs, or NULL. */
+/* Returns the declared domain that all old PVs share, or NULL. */
 static const char *old_domain(const struct replacement *job)
 {
 	const char *domain = NULL;
@@ -137,11 +140,14 @@ static const char *old_domain(const struct replacement *job)
 	INVENTORY_EACH(pv, job->inventory.pvs) {
 		if (!pv->is_old)
 			continue;
-		if (pv->domain == pv->id.pv_uuid || (domain && strcmp(domain, pv->domain) != 0))
+		if (!inventory_pv_has_domain(pv) || (domain && strcmp(domain, pv->domain) != 0))
 			return NULL;
 		domain = pv->domain;
 	}
-	return !domain && is_domain(job, *job->old.word) ? *job->old.word + 1 : domain;
+	/* Once an earlier run has removed the old PVs, only the argument names their domain. */
+	if (!domain && is_domain(job, job->old.word[0]))
+		return job->old.word[0] + 1;
+	return domain;
 }
 
 static bool has_several_old_domains(const struct replacement *job)
@@ -149,7 +155,7 @@ static bool has_several_old_domains(const struct replacement *job)
 	const char *domain = NULL;
 
 	INVENTORY_EACH(pv, job->inventory.pvs) {
-		if (!pv->is_old || !pv->is_used || pv->domain == pv->id.pv_uuid)
+		if (!pv->is_old || !pv->is_used || !inventory_pv_has_domain(pv))
 			continue;
 		if (domain && strcmp(domain, pv->domain) != 0)
 			return true;
@@ -158,11 +164,16 @@ static bool has_several_old_domains(const struct replacement *job)
 	return false;
 }
 
-/* Where domains are declared, each PV without one counts as an array of its own. */
+/*
+ * Refuses new PVs that share an array and have no domain, if legs of several domains move to them.
+ * Where domains are declared, the allocator takes each PV without one for an array of its own.
+ */
 int new_domains_check(const struct replacement *job)
 {
-	INVENTORY_EACH(pv, has_several_old_domains(job) ? job->inventory.pvs : NULL) {
-		if (!pv->is_new || pv->domain != pv->id.pv_uuid || !pv->shares_array)
+	if (!has_several_old_domains(job))
+		return 0;
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		if (!pv->is_new || inventory_pv_has_domain(pv) || !pv->shares_array)
 			continue;
 		INVENTORY_EACH(other, job->inventory.pvs) {
 			if (other == pv || !other->is_new || strcmp(other->array, pv->array) != 0)
@@ -180,21 +191,26 @@ static bool is_on_other_domain(const struct replacement *job, const struct inven
 			       const char *domain)
 {
 	INVENTORY_EACH(pv, job->inventory.pvs)
-		if (pv->domain != pv->id.pv_uuid && strcmp(pv->domain, domain) != 0 &&
+		if (inventory_pv_has_domain(pv) && strcmp(pv->domain, domain) != 0 &&
 		    new->shares_array && !strcmp(pv->array, new->array))
 			return true;
 	return false;
 }
 
-/* After the allocations, which it could forbid, and while the old PVs still tell their domain. */
+/*
+ * Adds the new PVs to the domain of the old ones. This must follow the allocations, which that
+ * domain could forbid, and precede the removal of the old PVs, which tell its name.
+ */
 int domain_inherit(struct replacement *job)
 {
-	const char *domain = job->new.count ? old_domain(job) : NULL;
+	const char *domain = old_domain(job);
 	ARGS_AUTO command = args_of("domain", job->vg, "add", domain);
 	size_t before = command.count;
 
-	INVENTORY_EACH(pv, domain ? job->inventory.pvs : NULL) {
-		if (!pv->is_new || pv->domain != pv->id.pv_uuid)
+	if (!job->new.count || !domain)
+		return 0;
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		if (!pv->is_new || inventory_pv_has_domain(pv))
 			continue;
 		if (is_on_other_domain(job, pv, domain)) {
 			(void)fprintf(stderr, "WARNING: %s is on the array of another domain than "
@@ -205,7 +221,9 @@ int domain_inherit(struct replacement *job)
 		printf("%s joins the failure domain %s.\n", pv->id.pv_device, domain);
 		args_add(&command, pv->id.pv_uuid);
 	}
-	return command.count > before ? vg_change(job, &command) : 0;
+	if (command.count == before)
+		return 0;
+	return vg_change(job, &command);
 }
 
 int old_pvs_close(struct replacement *job)
@@ -235,17 +253,24 @@ void pvs_reopen(const struct replacement *job, bool are_old)
 		(void)command_run(&command);
 }
 
+static bool has_old_pv(const struct replacement *job, bool is_missing)
+{
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (pv->is_old && pv->id.is_missing == is_missing)
+			return true;
+	return false;
+}
+
 int old_pvs_remove(struct replacement *job, bool are_missing)
 {
 	ARGS_AUTO command = args_of("vgreduce", job->vg);
-	size_t before = command.count;
-	bool has_any = false;
 	int r;
 
-	INVENTORY_EACH(pv, job->inventory.pvs)
-		has_any |= pv->is_old && pv->id.is_missing == are_missing;
-	r = has_any ? domain_inherit(job) : 0;
-	if (r)
+	if (!has_old_pv(job, are_missing))
+		return 0;
+	r = domain_inherit(job);
+	/* That step may have read the VG again, and found a PV changed. */
+	if (r || !has_old_pv(job, are_missing))
 		return r;
 	INVENTORY_EACH(pv, job->inventory.pvs) {
 		if (!pv->is_old || pv->id.is_missing != are_missing)
@@ -256,20 +281,26 @@ int old_pvs_remove(struct replacement *job, bool are_missing)
 				   pv->id.pv_uuid, pv->id.pv_device, job->vg);
 			return -EBUSY;
 		}
-		if (!are_missing || command.count == before)
-			args_add(&command, are_missing ? "--removemissing" : pv->id.pv_device);
+		CM_ASSERT(!pv->is_new);
+		if (!are_missing)
+			args_add(&command, pv->id.pv_device);
 	}
-	return command.count > before ? vg_change(job, &command) : 0;
+	if (are_missing)
+		args_add(&command, "--removemissing");
+	return vg_change(job, &command);
 }
 
-/* Without any destination, LVM could choose another old PV. */
+/* Runs nothing without a destination, because LVM could then choose another old PV. */
 bool allocation_run(const struct replacement *job, const struct args *command)
 {
 	ARGS_AUTO whole = args_of_list((const char *const *)command->word);
 
-	INVENTORY_EACH(pv, job->inventory.pvs)
-		if (pv->is_new)
-			inventory_device_add(pv, &whole);
+	INVENTORY_EACH(pv, job->inventory.pvs) {
+		if (!pv->is_new)
+			continue;
+		CM_ASSERT(!pv->is_old && !pv->id.is_missing);
+		inventory_device_add(pv, &whole);
+	}
 	if (whole.count > command->count)
 		return command_run(&whole);
 	(void)fprintf(stderr, "cmirrorctl: %s has no other PV; name a new one\n", job->vg);

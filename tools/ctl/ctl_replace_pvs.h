@@ -27,15 +27,16 @@ int replacement_read(struct replacement *job);
 /* Do the arguments name PVs or devices, and every PV that is lost? */
 int replacement_check(const struct replacement *job);
 
+/* Extends the VG by the new PVs that it lacks. */
 int new_pvs_add(struct replacement *job);
 int new_domains_check(const struct replacement *job);
 /* New PVs without a failure domain join that of the old ones. */
 int domain_inherit(struct replacement *job);
-/* Makes them unallocatable, and tags those that were not. A failure of that is only printed. */
+/* Makes the old PVs unallocatable, and tags those that were not. A failure is only printed. */
 int old_pvs_close(struct replacement *job);
 /* Undoes that for the old or else the new PVs, whichever run has done it. The inventory stays. */
 void pvs_reopen(const struct replacement *job, bool are_old);
-/* Either those that are missing, or the others. -EBUSY if an LV uses one. */
+/* Removes the old PVs that are missing, or else the others. Returns -EBUSY if an LV uses one. */
 int old_pvs_remove(struct replacement *job, bool are_missing);
 
 /* Runs @command with the new PVs as its last arguments. The result is that of command_run(). */

@@ -37,11 +37,12 @@ static void clients_check(struct layout *layout)
 		layout_refuse(layout, "%s: mirrors need the kernel module: install cmirror-dkms "
 			      "and the headers of the running kernel%s", lacking, has_sites ? "" :
 			      ", or set client = \"connector\" in cmirror.conf");
-	if (declining)
-		(has_sites ? layout_refuse : layout_warn)(layout,
-			"%s: without the kernel module, %s: remove client from cmirror.conf",
-			declining, has_sites ? "two sites can lose writes" :
-			"an array that hangs stops the mirrors");
+	if (declining && has_sites)
+		layout_refuse(layout, "%s: without the kernel module, two sites can lose writes: "
+			      "remove client from cmirror.conf", declining);
+	else if (declining)
+		layout_warn(layout, "%s: without the kernel module, an array that hangs stops the "
+			    "mirrors: remove client from cmirror.conf", declining);
 }
 
 static void software_check(struct layout *layout)
@@ -83,7 +84,7 @@ static void node_check(struct layout *layout, const struct layout_node *node)
 			      "lvm.conf: remove that setting", node->name);
 	if (!doc_flag(node->facts, "has_systemd"))
 		layout_refuse(layout, "%s: setup needs systemd", node->name);
-	/* Its cluster software has to restart. */
+	/* A node that joins must restart its cluster software, which a started VG prevents. */
 	DOC_EACH_MEMBER(lockspace, doc_get(node->facts, "lockspaces"))
 		if (!node->is_member && text_starts(doc_string(lockspace), "lvm_") &&
 		    strcmp(doc_string(lockspace), "lvm_global"))
@@ -140,7 +141,10 @@ static void lock_resources_check(struct layout *layout)
 				      "node's standby, or add that resource", node->name);
 }
 
-/* pcs leaves a cluster disabled by default, but the units that setup enables start corosync. */
+/*
+ * Warns of nodes that would not start Pacemaker at boot. pcs leaves a cluster disabled by default,
+ * but the units that setup enables start corosync.
+ */
 static void pacemaker_boot_check(struct layout *layout)
 {
 	const char *names = NULL;
