@@ -36,8 +36,10 @@ static int named_legs_first(char **text, const char *vg_name, const char *lv_nam
 	char *edited = NULL;
 	uint32_t legs = 0;
 
-	for_each_leg(nr, r || mir->is_plain ? 0 : mir_real_legs(mir))
-		if (memmem(order, strlen(order), mir->leg[nr].uuid, ORDER_ID_LEN))
+	if (r)
+		return r;
+	for_each_leg(nr, mir_real_legs(mir))
+		if (!mir->is_plain && memmem(order, strlen(order), mir->leg[nr].uuid, ORDER_ID_LEN))
 			legs |= leg_bit(nr);
 	mir_free(mir);
 	if (legs & (legs + 1))

@@ -185,8 +185,8 @@ static void marks_weigh(const struct leg_set *set, const struct legs_survey *sur
 
 	if (!states->gen)
 		choice->doubted = survey->marked & set->images;
-	for_each_leg(nr, states->gen ? disputed : 0)
-		if (!is_mark_outdated(survey, states, nr, unseen))
+	for_each_leg(nr, disputed)
+		if (states->gen && !is_mark_outdated(survey, states, nr, unseen))
 			choice->lost |= leg_bit(nr);
 	/* Such a leg also gets its mark while the mirror is inactive, so after any promotion. */
 	if (states->gen && (states->current & set->images & ~disputed))
@@ -238,9 +238,10 @@ static enum leg_refusal choose_safely(const struct leg_set *set, const struct le
 	/* A restore may have erased later records, but no mirror goes on with a joining copy. */
 	erased = choice->restored & ~states->joining;
 	unseen |= erased & ~copies;
-	for_each_leg(nr, unseen || erased ? states->live : 0)
-		if (survey->witnesses.stale_gen[nr] > undisputed_gen(states, nr, unseen))
-			choice->lost |= leg_bit(nr);
+	if (unseen || erased)
+		for_each_leg(nr, states->live)
+			if (survey->witnesses.stale_gen[nr] > undisputed_gen(states, nr, unseen))
+				choice->lost |= leg_bit(nr);
 	marks_weigh(set, survey, unseen, choice);
 	if (!(set->images & states->live & ~states->joining & ~choice->lost & ~choice->doubted))
 		return LEG_REFUSAL_STALE;
@@ -290,9 +291,10 @@ static enum leg_refusal choose_by_marks(const struct leg_set *set, const struct 
 	/* A leg before the source needs a mark, or the next start would take it as current. */
 	choice->lost |= set->images & (leg_bit(leg_next(states->current, 0)) - 1);
 	/* The marks may be old, because only the missing leg's disk has the newest metadata. */
-	for_each_leg(nr, unseen ? states->current : 0)
-		if (was_stale_last(&survey->witnesses, nr, states->gen))
-			choice->lost |= leg_bit(nr);
+	if (unseen)
+		for_each_leg(nr, states->current)
+			if (was_stale_last(&survey->witnesses, nr, states->gen))
+				choice->lost |= leg_bit(nr);
 	choice->restored = choice->lost | (set->images & ~states->live);
 	if (!(states->current & ~choice->lost))
 		return LEG_REFUSAL_STALE;

@@ -71,7 +71,9 @@ static inline uint32_t legs_behind(const struct cml_legs_status *status)
 {
 	uint32_t stale = 0;
 
-	for_each_leg(nr, status->states.gen ? leg_set_all(&status->set) : 0) {
+	if (!status->states.gen)
+		return 0;
+	for_each_leg(nr, leg_set_all(&status->set)) {
 		enum leg_condition condition = leg_condition(&status->states, nr);
 
 		if (condition != LEG_CURRENT && condition != LEG_SYNCING)

@@ -49,7 +49,9 @@ uint32_t leg_compare_needed(const struct mir *mir)
 {
 	uint32_t legs = 0;
 
-	for_each_leg(nr, mir->has_log ? mir_real_legs(mir) : 0)
+	if (!mir->has_log)
+		return 0;
+	for_each_leg(nr, mir_real_legs(mir))
 		if (leg_compare_next(mir, nr, 0) != UINT64_MAX)
 			legs |= leg_bit(nr);
 	return legs;

@@ -158,8 +158,9 @@ static void mirror_judge(const struct survey *s, struct rescue_lv *lv, const str
 		lv->remnant = remnant_of(mir);
 		return;
 	}
-	for_each_leg(leg, s->from ? present : 0)
-		named |= is_named(s->from, &mir->leg[leg]) ? leg_bit(leg) : 0;
+	for_each_leg(leg, present)
+		if (s->from && is_named(s->from, &mir->leg[leg]))
+			named |= leg_bit(leg);
 	present = named ?: present;
 	leg_view_read(mir, &view);
 	current = view.states.gen ? view.states.current : ~0U;

@@ -99,7 +99,9 @@ static unsigned int store_age(const struct mir *mir, const struct leg_view *view
 	const struct mir *store = snapshot->mirror;
 	unsigned int all = sub_age(mir, view, &snapshot->store, NULL);
 
-	for_each_leg(nr, store ? mir_real_legs(store) : 0) {
+	if (!store)
+		return all;
+	for_each_leg(nr, mir_real_legs(store)) {
 		unsigned int age = sub_age(mir, view, &store->leg[nr], NULL);
 
 		if (age == SOME_NEW && !stale_leg_is_marked(store, &store->leg[nr]))
@@ -117,11 +119,12 @@ static void start_judge(const struct leg_view *view, struct rollback *rollback)
 void rollback_judge(const struct mir *mir, const struct leg_view *view, struct rollback *rollback)
 {
 	unsigned int origin = mir->is_plain ? sub_age(mir, view, &mir->self, NULL) : 0;
+	uint32_t legs = mir->is_plain ? 0 : mir_real_legs(mir);
 	bool is_origin_whole = false;
 	uint32_t current = view->states.current & view->legs.set.images & ~stale_legs_marked(mir);
 
 	rollback->legs = rollback->snapshot_count = 0;
-	for_each_leg(nr, mir->is_plain ? 0 : mir_real_legs(mir)) {
+	for_each_leg(nr, legs) {
 		unsigned int age = sub_age(mir, view, &mir->leg[nr], NULL);
 
 		origin |= age;

@@ -46,7 +46,9 @@ uint32_t short_lun_legs(const struct mir *mir)
 	struct cm_errmsg ignored;
 	uint32_t legs = 0;
 
-	for_each_leg(nr, mir->is_plain ? 0 : mir_real_legs(mir))
+	if (mir->is_plain)
+		return 0;
+	for_each_leg(nr, mir_real_legs(mir))
 		if (short_lun_area(&mir->leg[nr], &ignored))
 			legs |= leg_bit(nr);
 	return legs;

@@ -336,11 +336,14 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 		if (strstr(stale, uuid) && !has_tag(p, lv, STALE_TAG_LEG, uuid))
 			options = format(p, "%s\t--addtag=" STALE_TAG_LEG "%s", options, uuid);
 	}
-	for_each_leg(nr, *stale && p->in->short_legs ? p->in->short_legs(mir) : 0) {
-		const char *uuid = mir->leg[nr].uuid;
+	if (*stale && p->in->short_legs) {
+		for_each_leg(nr, p->in->short_legs(mir)) {
+			const char *uuid = mir->leg[nr].uuid;
 
-		if (strstr(stale, uuid) && !has_tag(p, lv, STALE_TAG_COMPARE, uuid))
-			options = format(p, "%s\t--addtag=" STALE_TAG_COMPARE "%s", options, uuid);
+			if (strstr(stale, uuid) && !has_tag(p, lv, STALE_TAG_COMPARE, uuid))
+				options = format(p, "%s\t--addtag=" STALE_TAG_COMPARE "%s", options,
+						 uuid);
+		}
 	}
 	if (skips && !mir_src_has_word(lv, "flags", "ACTIVATION_SKIP"))
 		options = format(p, "%s\t-ky\t--addtag=" STALE_TAG_SKIP, options);

@@ -141,11 +141,12 @@ static void mirror_print(const struct printer *p, const json_t *mirror)
 
 	fputs(size_text(doc_number(mirror, "size_bytes")).text, out);
 	progress_print(p, mirror, "sync_percent", "in sync");
-	DOC_EACH(leg, p->shows_all ? doc_get(mirror, "legs") : NULL)
-		fprintf(out, "%s%s%s %s", leg_nr ? ", " : "; ",
-			doc_is(leg, "role", "log") ? "log on " : "",
-			doc_get(leg, "array") ? doc_text(leg, "array") : "?",
-			doc_text(leg, "state"));
+	if (p->shows_all)
+		DOC_EACH(leg, doc_get(mirror, "legs"))
+			fprintf(out, "%s%s%s %s", leg_nr ? ", " : "; ",
+				doc_is(leg, "role", "log") ? "log on " : "",
+				doc_get(leg, "array") ? doc_text(leg, "array") : "?",
+				doc_text(leg, "state"));
 	if (p->shows_all && scrub)
 		fprintf(out, "; scrub: %s", doc_text(scrub, "text"));
 	fputc('\n', out);
@@ -262,7 +263,9 @@ void print_cluster(const struct screen *screen, const json_t *view, bool shows_a
 	for (size_t i = 0; i < CM_ARRAY_COUNT(sections); i++)
 		section_print(&p, &sections[i]);
 	space_print(&p);
-	DOC_EACH(event, shows_all ? doc_get(view, "events") : NULL) {
+	if (!shows_all)
+		return;
+	DOC_EACH(event, doc_get(view, "events")) {
 		if (!event_nr)
 			screen_ink(screen, INK_HEAD, "Recent events:\n");
 		screen_note(screen, 2, INK_PLAIN, "%s  %s: %s", date_text(event).text,

@@ -82,8 +82,8 @@ int former_pv_release(const struct call *call, const struct inventory *inventory
 	if ((r && r != -EBADMSG) || stat(device, &st))
 		return 0;
 	/* A PV that LVM only filters out still has its data. */
-	INVENTORY_EACH(pv, r ? NULL : inventory->pvs)
-		if (inventory_pv_is_named(uuid, pv))
+	INVENTORY_EACH(pv, inventory->pvs)
+		if (!r && inventory_pv_is_named(uuid, pv))
 			return 0;
 	r = 0;
 	INVENTORY_EACH(pv, inventory->pvs)

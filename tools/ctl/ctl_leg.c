@@ -113,9 +113,12 @@ static uint32_t legs_matching(const struct inventory_mirror *mirror, const char 
 static void offline_pvs_select(struct selection *selection, const struct inventory_mirror *mirror,
 			       uint32_t legs)
 {
-	INVENTORY_EACH(pv, selection->inventory.pvs)
-		for_each_leg(nr, pv_state_is_offline(pv) ? legs & mirror->legs.set.images : 0)
+	INVENTORY_EACH(pv, selection->inventory.pvs) {
+		if (!pv_state_is_offline(pv))
+			continue;
+		for_each_leg(nr, legs & mirror->legs.set.images)
 			pv->is_selected |= mir_sub_uses_pv(&mirror->mir->leg[nr], pv->id.pv_uuid);
+	}
 }
 
 /* Returns whether @word names a PV or sub-LV in the metadata. */

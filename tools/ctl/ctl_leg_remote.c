@@ -98,11 +98,13 @@ int remote_leg_change(struct inventory_mirror *mirror, enum leg_request request,
 	int r = mirror->is_active_elsewhere ? nodes_ask(mirror, request, mirror->selected, err) :
 					      inactive_change(mirror, request, err);
 
-	for_each_leg(nr, r ? 0 : mirror->selected)
+	if (r)
+		return r;
+	for_each_leg(nr, mirror->selected)
 		printf("%s: leg %u %s is %s.\n", mirror->name, nr,
 		       mir_legs_sub(mirror->mir, &mirror->legs, nr)->seg->area->pv_device,
 		       request == LEG_REQUEST_OFFLINE ? "offline on all nodes" :
 			"online, and returns when all nodes reach it");
 	(void)fflush(stdout);
-	return r;
+	return 0;
 }

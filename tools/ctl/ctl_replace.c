@@ -50,12 +50,14 @@ static bool needs_new_leg(const struct replacement *job, const struct mir *mir)
 
 	leg_view_read(mir, &view);
 	INVENTORY_EACH(pv, job->inventory.pvs) {
-		if (pv->is_old && pv->id.is_missing && mirror_uses(mir, pv))
+		if (!pv->is_old)
+			continue;
+		if (pv->id.is_missing && mirror_uses(mir, pv))
 			return true;
-		for_each_leg(nr, pv->is_old ? leg_view_down(&view) : 0)
+		for_each_leg(nr, leg_view_down(&view))
 			if (mir_sub_uses_pv(mir_legs_sub(mir, &view.legs, nr), pv->id.pv_uuid))
 				return true;
-		for_each_leg(nr, pv->is_old ? leaving : 0)
+		for_each_leg(nr, leaving)
 			if (mir_sub_uses_pv(&mir->leg[nr], pv->id.pv_uuid))
 				return true;
 	}
@@ -92,7 +94,9 @@ static const struct mir_sub *leg_to_reuse(const struct replacement *job, const s
 			return NULL;
 		leg = &mir->leg[nr];
 	}
-	INVENTORY_EACH(pv, leg ? job->inventory.pvs : NULL) {
+	if (!leg)
+		return NULL;
+	INVENTORY_EACH(pv, job->inventory.pvs) {
 		if (pv->is_new && !mirror_uses(mir, pv))
 			new_sect += pv->free_sect;
 		if (pv->is_old || !mir_sub_uses_pv(leg, pv->id.pv_uuid))
@@ -205,7 +209,9 @@ static bool can_move(const struct replacement *job, const struct mir *mir)
 /* A snapshot or LV that is created meanwhile can get one leg on an old PV, and one on a new. */
 static bool has_leg_only_on_new(const struct replacement *job, const struct mir *mir)
 {
-	for_each_leg(nr, mir->is_plain ? 0 : mir_real_legs(mir)) {
+	if (mir->is_plain)
+		return false;
+	for_each_leg(nr, mir_real_legs(mir)) {
 		bool is_on_new = false, is_on_old = false;
 
 		INVENTORY_EACH(pv, job->inventory.pvs) {
@@ -304,8 +310,9 @@ static int mirrors_step(struct replacement *job, struct step step)
 	if (!r && count)
 		r = replacement_read(job);
 	/* One that was removed before its turn has not failed. */
-	INVENTORY_EACH(mirror, r ? NULL : job->inventory.mirrors)
-		job->failures += dm_hash_lookup(failed, mirror->mir->dm_uuid) != NULL;
+	if (!r)
+		INVENTORY_EACH(mirror, job->inventory.mirrors)
+			job->failures += dm_hash_lookup(failed, mirror->mir->dm_uuid) != NULL;
 	if (failed)
 		dm_hash_destroy(failed);
 	return r;
@@ -348,13 +355,13 @@ static bool has_mirror_to_move(const struct replacement *job)
 /* pvmove may lack a destination for a mirror that is created meanwhile. The next pass has one. */
 static int other_lvs_move(struct replacement *job)
 {
-	bool has_failed = false;
+	bool has_failed = false, is_due = !has_mirror_to_move(job);
 	int r;
 
-	INVENTORY_EACH(pv, has_mirror_to_move(job) ? NULL : job->inventory.pvs) {
+	INVENTORY_EACH(pv, job->inventory.pvs) {
 		ARGS_AUTO command = args_of("pvmove");
 
-		if (has_failed || !pv->is_old || !pv->is_used)
+		if (!is_due || has_failed || !pv->is_old || !pv->is_used)
 			continue;
 		printf("%s: moving the other LVs.\n", pv->id.pv_device);
 		inventory_device_add(pv, &command);
@@ -405,14 +412,16 @@ static int live_replace(struct replacement *job)
 {
 	int r = extents_move(job) ?: old_pvs_retire(job);
 
-	INVENTORY_EACH(pv, r ? NULL : job->inventory.pvs) {
+	if (r)
+		return r;
+	INVENTORY_EACH(pv, job->inventory.pvs) {
 		if (!pv->is_old)
 			continue;
 		cm_err_set(job->err, "PV %s (%s) is still in %s; repeat the command",
 			   pv->id.pv_uuid, pv->id.pv_device, job->vg);
 		return -EBUSY;
 	}
-	return r;
+	return 0;
 }
 
 /* An array is often replaced because it is about to fail. */
@@ -440,8 +449,8 @@ static bool lacks_leg(const struct replacement *job, const struct mir *mir)
 {
 	struct redundancy redundancy = redundancy_of(mir);
 
-	INVENTORY_EACH(pv, job->new.count ? job->inventory.pvs : NULL)
-		if (pv->is_new && mirror_uses(mir, pv))
+	INVENTORY_EACH(pv, job->inventory.pvs)
+		if (job->new.count && pv->is_new && mirror_uses(mir, pv))
 			return false;
 	return redundancy.legs < redundancy.legs_wanted &&
 	       !mir_tags_have(mir->tag, MIR_TAG_INVALID);
@@ -457,7 +466,9 @@ static bool any_lacks_leg(const struct replacement *job)
 
 static bool is_beside_new(const struct replacement *job, const struct inventory_pv *pv)
 {
-	INVENTORY_EACH(other, pv->is_new ? NULL : job->inventory.pvs)
+	if (pv->is_new)
+		return false;
+	INVENTORY_EACH(other, job->inventory.pvs)
 		if (other->is_new && !strcmp(other->domain, pv->domain))
 			return true;
 	return false;

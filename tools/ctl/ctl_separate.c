@@ -58,7 +58,9 @@ static bool home_choose(struct separation *s)
 	uint32_t best_nr = 0;
 
 	for_each_leg(nr, mir_real_legs(s->mir)) {
-		INVENTORY_EACH(pv, s->home[nr] ? NULL : s->inventory->pvs) {
+		if (s->home[nr])
+			continue;
+		INVENTORY_EACH(pv, s->inventory->pvs) {
 			const char *array = array_of(s, pv);
 			uint64_t sect = leg_sect(s, nr, array), room = free_sect(s, array);
 
@@ -83,8 +85,8 @@ static bool leg_move(const struct separation *s, uint32_t nr, const struct inven
 	ARGS_AUTO command = args_of("pvmove", "--alloc=anywhere", "--name");
 	size_t before;
 
-	for_each_leg(other, s->mir->is_plain ? 0 : mir_real_legs(s->mir) & ~leg_bit(nr))
-		if (mir_sub_uses_pv(&s->mir->leg[other], from->id.pv_uuid))
+	for_each_leg(other, mir_real_legs(s->mir) & ~leg_bit(nr))
+		if (!s->mir->is_plain && mir_sub_uses_pv(&s->mir->leg[other], from->id.pv_uuid))
 			lv = s->mir->leg[nr].lv_name;
 	args_add(&command, lv);
 	inventory_device_add(from, &command);
@@ -102,8 +104,8 @@ bool legs_separate_step(const struct inventory *inventory, const struct mir *mir
 	while (home_choose(&s))
 		;
 	for_each_leg(nr, mir_real_legs(mir))
-		INVENTORY_EACH(pv, s.home[nr] ? inventory->pvs : NULL)
-			if (mir_sub_uses_pv(&mir->leg[nr], pv->id.pv_uuid) &&
+		INVENTORY_EACH(pv, inventory->pvs)
+			if (s.home[nr] && mir_sub_uses_pv(&mir->leg[nr], pv->id.pv_uuid) &&
 			    owner_of(&s, array_of(&s, pv), false) != nr && leg_move(&s, nr, pv))
 				return true;
 	(void)fprintf(stderr, "cmirrorctl: cannot separate the legs of %s/%s: each needs room on "
@@ -154,7 +156,9 @@ bool lv_gather_step(const struct inventory *inventory, const struct mir *mir)
 		if (has_room(&s, array_of(&s, pv)) &&
 		    (!*s.home || leg_sect(&s, 0, array_of(&s, pv)) > leg_sect(&s, 0, *s.home)))
 			*s.home = array_of(&s, pv);
-	INVENTORY_EACH(pv, *s.home ? inventory->pvs : NULL)
+	if (!*s.home)
+		return false;
+	INVENTORY_EACH(pv, inventory->pvs)
 		if (mir_sub_uses_pv(&mir->self, pv->id.pv_uuid) &&
 		    strcmp(array_of(&s, pv), *s.home) != 0)
 			return leg_move(&s, 0, pv);

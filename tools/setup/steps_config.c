@@ -21,7 +21,9 @@ const char *steps_nvme_subsystems(const struct layout *layout, const struct layo
 		const char *ids = doc_text(lun->on[node - layout->node], "ids");
 
 		/* A PCIe controller has no address on a fabric. */
-		TEXT_EACH_WORD(id, strstr(ids, "address:") ? ids : "", " ")
+		if (!strstr(ids, "address:"))
+			continue;
+		TEXT_EACH_WORD(id, ids, " ")
 			if (text_starts(id, "nvme:") && !text_has_word(names, id + strlen("nvme:")))
 				text_join(&names, " ", id + strlen("nvme:"));
 	}
