@@ -33,9 +33,7 @@ FUZZ_SOURCES = $(patsubst $(top_srcdir)/%,%,$(foreach f,$(LIB_FOLDERS) daemons/c
 	daemons/clvmd daemons/csnapd tools,$(call sources_below,$(top_srcdir)/$(f))))
 FUZZ_MAINS = daemons/cmirrord/main.c daemons/clvmd/main.c tools/ctl/ctl.c tools/cmlvm/cmlvm.c \
 	tools/logdump/logdump.c daemons/csnapd/main.c
-# cmlvm_args.c defines the functions of base/args.c too, and one archive cannot hold both.
-FUZZ_OBJECTS = $(patsubst %.c,fuzz/clang/%.o,$(filter-out $(FUZZ_MAINS) base/args.c,\
-	$(FUZZ_SOURCES)))
+FUZZ_OBJECTS = $(patsubst %.c,fuzz/clang/%.o,$(filter-out $(FUZZ_MAINS),$(FUZZ_SOURCES)))
 FUZZ_PROGRAMS = $(FUZZERS:%=fuzz/clang/fuzz_%)
 FUZZ_WANTED = $(or $(FUZZ),$(FUZZERS))
 
