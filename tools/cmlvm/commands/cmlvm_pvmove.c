@@ -18,6 +18,7 @@
 #include "tools/cmlvm/ops/cmlvm_domains.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_guard.h"
+#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
 #include "tools/cmlvm/ops/cmlvm_offline.h"
 #include "tools/cmlvm/ops/cmlvm_origin.h"
@@ -96,7 +97,17 @@ static int running_add(struct pvmove *move, const struct vg_lv *lv)
 	return STOCK_OK;
 }
 
-/* Plain LVM moves a named LV that it has active, or that is no mirror and inactive. */
+/* A move is a mirror for a while, so clvmd runs it unless the LV was left to plain LVM. */
+static bool clvmd_owns_move(const struct vg_lv *lv, const struct opts *opts)
+{
+	if (lv->has_snapshots || lv->is_snapshot)
+		return false;
+	if (lv->is_mirror)
+		return !lv->is_active_here && clvmd_is_running();
+	return lv->is_linear && lv->lock == VG_LOCK_DLM && !hand_over_is_requested() &&
+	       !opts_has_any(opts, "nolocking lockopt") && clvmd_is_running();
+}
+
 static bool needs_cluster(const struct pvmove *move, const struct vg_lvs *lvs)
 {
 	if (!*move->pv_uuid || opts_has(move->opts, "abort"))
@@ -105,8 +116,7 @@ static bool needs_cluster(const struct pvmove *move, const struct vg_lvs *lvs)
 		return true;
 	for (const struct vg_lv *lv = lvs->lv; *move->name && lv < lvs->lv + lvs->count; lv++)
 		if (pvmove_selects(move, lv))
-			return lv->is_moving || (lv->is_mirror && !lv->is_active_here &&
-						 !lv->has_snapshots && clvmd_is_running()) ||
+			return lv->is_moving || clvmd_owns_move(lv, move->opts) ||
 			       lv->is_store || stores_are_mirrored(lv, move->opts, NULL) ||
 			       in_use_check(lv, move->opts, false);
 	return !*move->name;
