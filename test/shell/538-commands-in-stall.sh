@@ -96,7 +96,6 @@ heals
 
 echo "== an offline array is slow"
 writes_delay() { array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset $1"; }
-on 1 lvcreate -qq -an -Zn -L 4M -n spare vg /dev/mapper/a
 on 1 cmirrorctl leg offline /dev/mapper/b
 mark_wait
 load_start
@@ -106,15 +105,15 @@ writes_delay 3600000
 soon 1 lvextend -L +4M vg/data
 load_continues
 array_target b "linear /dev/mapper/under-b $array_offset"
-wait_for 60 "the same metadata on both arrays" on 1 '! lvs vg 2>&1 | grep WARNING'
+commands_work three
 writes_delay 2000
 before=$(array_writes b)
-on 1 lvextend -L +4M vg/spare
+on 1 lvextend -L +4M vg/data
+wait_for 30 "the end of the commit" on 1 "! pgrep -f '^clvmd --worker commit'"
 writes=$(($(array_writes b) - before))
 # The disk counts the flush of a write as another.
 ((writes <= 2)) || die "the commit has made $writes writes to a slow array"
 array_target b "linear /dev/mapper/under-b $array_offset"
-on 1 lvremove -qq vg/spare
 on 1 cmirrorctl leg online /dev/mapper/b
 load_stop
 healed_check

@@ -52,7 +52,7 @@ wait_sync vg/on
 echo '== a leg or a log copy that was activated by itself'
 on 1 lvchange -an vg
 for stop in 'lvchange -an vg' 'vgchange -an vg' 'lvchange -aln vg'; do
-	on 1 lvchange -qq -y -ay vg/on_mimage_1 vg/off_mlog_mimage_0
+	on 1 'lvchange -qq -y -ay vg/on_mimage_1 && lvchange -qq -y -ay vg/off_mlog_mimage_0'
 	on 1 "lvchange -an vg/on && test -b $pv/vg-on_mimage_1"
 	on 1 "$stop"
 	on 1 "! dmsetup ls | grep ^vg-"

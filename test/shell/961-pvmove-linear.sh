@@ -39,7 +39,7 @@ echo "== --abort also ends the moves of plain LVM"
 on 1 'pgrep -x lvmpolld > /dev/null || lvmpolld'
 on 1 lvcreate -an -Zn -L20M -n idle vg $pv/b
 throttle 1
-on 1 CMIRROR_EXCLUSIVE=plain pvmove -b -i1 -n idle $pv/b $pv/c
+on 1 env CMIRROR_EXCLUSIVE=plain pvmove -b -i1 -n idle $pv/b $pv/c
 check_refusal 2 'not running on this node' pvmove --abort
 on 1 pvmove --abort
 throttle 100

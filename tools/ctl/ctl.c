@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <getopt.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -270,6 +271,8 @@ int main(int argc, char **argv)
 	bool given[OPT_END] = {false}, wants_help;
 	int r;
 
+	/* If our caller ignores it, a command that has failed would leave no exit status. */
+	(void)signal(SIGCHLD, SIG_DFL);
 	if (argc > 1 && !strcmp(argv[1], "--complete")) {
 		completion_print(stdout, argv + 2);
 		return EXIT_OK;

@@ -228,7 +228,7 @@ int domain_inherit(struct replacement *job)
 
 int old_pvs_close(struct replacement *job)
 {
-	ARGS_AUTO command = args_of("pvchange", "-qq", "--allocatable=n", "--addtag=" TAG_RETIRING);
+	ARGS_AUTO command = args_of("pvchange", "-qq", "-xn", "--addtag", TAG_RETIRING);
 	size_t before = command.count;
 
 	INVENTORY_EACH(pv, job->inventory.pvs)
@@ -242,7 +242,7 @@ int old_pvs_close(struct replacement *job)
 
 void pvs_reopen(const struct replacement *job, bool are_old)
 {
-	ARGS_AUTO command = args_of("pvchange", "-qq", "--allocatable=y", "--deltag=" TAG_RETIRING);
+	ARGS_AUTO command = args_of("pvchange", "-qq", "-xy", "--deltag", TAG_RETIRING);
 	size_t before = command.count;
 
 	INVENTORY_EACH(pv, job->inventory.pvs)

@@ -118,7 +118,6 @@ const char *remote_connect(const char *host)
 	const char *options = isatty(STDIN_FILENO) ? "" : "-o BatchMode=yes";
 	struct remote_job job = { .host = host };
 
-	(void)signal(SIGCHLD, SIG_DFL);
 	if (is_this_host(host) || text_has_word(connected, host))
 		return NULL;
 	script_run(text_printf("%s true", ssh_command(host, options)), CONNECT_LIMIT_S, &job);
