@@ -109,4 +109,14 @@ on 1 cmirrorctl policy vg --apply
 is_ours data
 check_domains data 'east west'
 holds 1 data kept
+
+for removal in 'vgremove -f vg' 'vgremove -f -S vg_name=vg' \
+	       'lvchange -an vg && lvm.plain lvremove -f vg && vgremove vg'; do
+	echo "== with a mirrored snapshot: $removal"
+	on 1 "lvcreate -qq -s -L4M -n snap vg/data && lvs vg/snap_mimage_1 && $removal"
+	left=$(on 1 "pvs --noheadings -o vg_name,pv_pe_alloc_count $pv/[abcd]" 2>&1 | xargs)
+	[ "$left" = '0 0 0 0' ] || die "the PVs are not empty: $left"
+	arrays_vg a b c d
+	on 1 lvcreate -qq -y -m1 -L4M -n data vg
+done
 arrays_remove

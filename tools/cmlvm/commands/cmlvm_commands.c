@@ -2,6 +2,7 @@
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/daemon/command_queue.h"
 #include "lib/daemon/command_stream.h"
@@ -25,7 +26,9 @@ static int cmd_vgck(struct opts *opts)
 
 static int cmd_vgsplit(struct opts *opts)
 {
-	return stores_run_flat(opts, 2);
+	const struct args vgs = { (char **)opts->positional, MIN(opts->positional_count, 2) };
+
+	return stores_run_flat(opts, &vgs);
 }
 
 static const struct command {

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #include <stdio.h>
@@ -62,7 +61,23 @@ static const char *lv_stop(const struct vg_lv *lv, const struct opts *opts, int 
 	return option;
 }
 
-static int vgs_remove(const struct vg_lvs *lvs, const struct opts *opts)
+/* A VG that the command names may have no LV left but the hidden layer of a snapshot. */
+static int plain_run(const struct vg_lvs *lvs, const struct args *named, const struct opts *opts)
+{
+	struct args vgs = ARGS_EMPTY;
+	int code;
+
+	for (size_t i = 0; i < named->count; i++)
+		args_add(&vgs, named->word[i]);
+	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++)
+		if (lv->lock == VG_LOCK_DLM && !args_hold(&vgs, lv->vg))
+			args_add(&vgs, lv->vg);
+	code = stores_run_flat(opts, &vgs);
+	args_free(&vgs);
+	return code;
+}
+
+static int vgs_remove(const struct vg_lvs *lvs, const struct args *named, const struct opts *opts)
 {
 	const char **stopped = cmlvm_alloc(lvs->count, sizeof(*stopped));
 	int code = STOCK_OK;
@@ -71,8 +86,7 @@ static int vgs_remove(const struct vg_lvs *lvs, const struct opts *opts)
 		if (!lvs->lv[i].is_snapshot && vg_lv_mode_here(&lvs->lv[i]) == VG_LV_CLUSTERED)
 			stopped[i] = lv_stop(&lvs->lv[i], opts, &code);
 	if (code == STOCK_OK)
-		code = stores_run_flat(opts, settings_bool("devices/issue_discards", false) ?
-					     opts->positional_count : 0);
+		code = plain_run(lvs, named, opts);
 	for (size_t i = 0; code != STOCK_OK && i < lvs->count; i++) {
 		const struct vg_lv *lv = &lvs->lv[i];
 		const struct vg_model *left = stopped[i] ? metadata_model(lv->vg, opts) : NULL;
@@ -95,7 +109,7 @@ int cmd_vgremove(struct opts *opts)
 	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG names for LV names */
 	vgs_find(opts, &vgs);
 	(void)vg_lvs_of_vgs_find(opts, &lvs);
-	code = vgs_remove(&lvs, opts);
+	code = vgs_remove(&lvs, &vgs, opts);
 	for (size_t i = 0; code == STOCK_OK && i < vgs.count; i++)
 		removal_announce(vgs.word[i]);
 	args_free(&vgs);

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
@@ -129,23 +128,28 @@ static bool layers_set(const char *word, bool with_layers, const struct opts *op
 	char vg[VG_NAME_MAX];
 	const struct vg_model *model = resolve_vg(word, vg) ? metadata_model_quietly(vg, opts) :
 							      NULL;
+	bool has_layers;
 
-	return model && model->lock_args && *model->lock_args &&
-	       (with_layers || strlen(model->pvs->layered) > 1) &&
+	if (!model || !*model->lock_args)
+		return false;
+	has_layers = strlen(model->pvs->layered) > 1;
+	/* LVM would not remove the layer of a snapshot that it has just removed. */
+	if (!with_layers && store_layers_have_orphan(model->text))
+		change_finish(vg);
+	return (with_layers || has_layers) &&
 	       metadata_edit(vg, opts, reprint, &with_layers) == STOCK_OK;
 }
 
-int stores_run_flat(const struct opts *opts, size_t vg_count)
+int stores_run_flat(const struct opts *opts, const struct args *vgs)
 {
-	size_t count = opts_has(opts, "test") ? 0 : MIN(vg_count, opts->positional_count);
 	bool has_any = false;
 	int code;
 
-	for (size_t i = 0; i < count; i++)
-		has_any |= layers_set(opts->positional[i], false, opts);
+	for (size_t i = 0; !opts_has(opts, "test") && i < vgs->count; i++)
+		has_any |= layers_set(vgs->word[i], false, opts);
 	code = stock_exec_and_return(opts->argv);
-	for (size_t i = 0; has_any && i < count; i++)
-		(void)layers_set(opts->positional[i], true, opts);
+	for (size_t i = 0; has_any && i < vgs->count; i++)
+		(void)layers_set(vgs->word[i], true, opts);
 	return code;
 }
 

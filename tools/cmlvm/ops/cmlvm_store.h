@@ -23,10 +23,10 @@ int store_unmirror(const char *vg, const char *name, const struct opts *opts);
 /* The same, by a @change that removes all legs but a current one. */
 int store_drop_legs(const struct vg_lv *store, const struct opts *opts, struct lv_change change);
 /*
- * Runs the user's command, whose first @vg_count words are VGs, on stores without their linear
- * layer. With that layer, vgsplit fails and vgremove discards nothing. Returns an exit code.
+ * Runs the user's command while the stores in @vgs lack their linear layer. With that layer,
+ * vgsplit fails, and vgremove leaves the mirrors below it on the PVs. Returns an exit code.
  */
-int stores_run_flat(const struct opts *opts, size_t vg_count);
+int stores_run_flat(const struct opts *opts, const struct args *vgs);
 
 /* Runs vgchange --locktype none. Plain LVM cannot manage mirrored stores, so they keep one leg. */
 int stores_run_to_local(const struct opts *opts);
