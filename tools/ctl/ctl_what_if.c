@@ -74,6 +74,7 @@ int verb_what_if(const struct call *call, struct cm_errmsg *err)
 	json_auto_t *doubts = json_array();
 	json_auto_t *answers = NULL;
 	json_auto_t *doc = NULL;
+	uint64_t asked_ms = cm_clock_ms();
 	ARGS_AUTO losses = {};
 	int r;
 
@@ -81,7 +82,8 @@ int verb_what_if(const struct call *call, struct cm_errmsg *err)
 		for (char *list = *name; list;)
 			loss_add(&losses, strsep(&list, ","));
 	r = cluster_ask(&answers, err);
-	r = r ?: overview_ask_changed_vgs(CLVMD_SOCKET, cm_clock_ms(), &answers, doubts, err);
+	r = r ?: overview_ask_changed_vgs(CLVMD_SOCKET, asked_ms, cm_clock_ms(), &answers, doubts,
+					  err);
 	if (r)
 		return r;
 	doc = overview_what_if(answers, losses.word ?: (char *[]){ NULL }, err);

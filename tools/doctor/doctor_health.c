@@ -28,7 +28,7 @@ int look_health(FILE *out)
 
 	if (overview_ask(CLVMD_SOCKET, 0, &answers, &err) ||
 	    overview_settle(CLVMD_SOCKET, start_ms, &answers, &err) ||
-	    overview_ask_changed_vgs(CLVMD_SOCKET, start_ms, &answers, doubts, &err)) {
+	    overview_ask_changed_vgs(CLVMD_SOCKET, start_ms, start_ms, &answers, doubts, &err)) {
 		(void)fprintf(out, "%s\n", err.text);
 		return 1;
 	}

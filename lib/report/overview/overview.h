@@ -46,11 +46,12 @@ bool overview_is_provisional(const json_t *answers);
 int overview_settle(const char *socket, uint64_t start_ms, json_t **answers,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
 /*
- * Asks again, until 6 s after @start_ms, while a VG has changed since the nodes read it. Then
- * appends a doubt to the array @doubts for each that they have still not read again.
+ * Asks again, until 6 s after @start_ms, while a report began before the question at @asked_ms, or
+ * a VG has changed since the nodes read it. Then appends a doubt to the array @doubts for each VG
+ * that they have still not read again.
  */
-int overview_ask_changed_vgs(const char *socket, uint64_t start_ms, json_t **answers,
-			     json_t *doubts, struct cm_errmsg *err) CM_MUST_CHECK;
+int overview_ask_changed_vgs(const char *socket, uint64_t asked_ms, uint64_t start_ms,
+			     json_t **answers, json_t *doubts, struct cm_errmsg *err) CM_MUST_CHECK;
 /* What happens without the nodes, PVs and @arrays of @losses, up to NULL. Pure. NULL with @err. */
 json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err);
 /*

@@ -69,14 +69,16 @@ static uint64_t cpu_ms(void)
 	return (uint64_t)used.tv_sec * 1000 + (uint64_t)used.tv_nsec / 1000000;
 }
 
-static json_t *answer_of(const struct object *node, bool has_time)
+static json_t *answer_of(const struct object *node, uint64_t replied_ms, bool has_time)
 {
+	uint64_t age_ms = object_number(node, "age_ms");
 	json_t *answer = json_object();
 
 	doc_set_number(answer, "id", object_number(node, "node"));
 	doc_set_text(answer, "name", object_get(node, "name"));
 	doc_set_text(answer, "error", object_get(node, "error"));
-	doc_set_number(answer, "age_ms", object_number(node, "age_ms"));
+	doc_set_number(answer, "age_ms", age_ms);
+	doc_set_number(answer, "begun_ms", replied_ms - MIN(age_ms, replied_ms));
 	if (has_time)
 		doc_set(answer, "report", report_unpack(node));
 	else if (!*object_get(node, "error"))
@@ -104,13 +106,13 @@ static int answers_get(const char *socket, uint64_t end_ms, uint64_t slack_ms, j
 	json_auto_t *answers = json_array();
 	struct reply reply = { .count = 0 };
 	int r = survey_ask(socket, end_ms, slack_ms, &reply, err);
-	uint64_t cpu_end_ms = cpu_ms() + UNPACK_CPU_MS;
+	uint64_t replied_ms = cm_clock_ms(), cpu_end_ms = cpu_ms() + UNPACK_CPU_MS;
 
 	end_ms += slack_ms + UNPACK_MS;
 	if (r || !reply.count)
 		doc_append(answers, failure_of(r));
 	for (size_t i = 0; !r && i < reply.count; i++)
-		doc_append(answers, answer_of(&reply.object[i],
+		doc_append(answers, answer_of(&reply.object[i], replied_ms,
 					      cm_clock_ms() < end_ms || cpu_ms() < cpu_end_ms));
 	reply_free(&reply);
 	if (r == -EACCES)
@@ -196,21 +198,34 @@ int overview_settle(const char *socket, uint64_t start_ms, json_t **answers, str
 	return r;
 }
 
-int overview_ask_changed_vgs(const char *socket, uint64_t start_ms, json_t **answers,
-			     json_t *doubts, struct cm_errmsg *err)
+/* A node shares the report that it is making for another client, which can miss a recent change. */
+static bool has_earlier_report(const json_t *answers, uint64_t asked_ms)
+{
+	DOC_EACH(answer, answers)
+		if (!*doc_text(answer, "error") && doc_number(answer, "begun_ms") < asked_ms)
+			return true;
+	return false;
+}
+
+int overview_ask_changed_vgs(const char *socket, uint64_t asked_ms, uint64_t start_ms,
+			     json_t **answers, json_t *doubts, struct cm_errmsg *err)
 {
 	uint64_t end_ms = start_ms + SLOW_NODES_MS;
-	json_auto_t *first = outdated_vgs(*answers);
-	json_auto_t *last = json_incref(first);
+	json_auto_t *first = NULL;
+	json_auto_t *last = NULL;
+	int r = 0;
 
-	while (json_object_size(last) && cm_clock_ms() < end_ms) {
-		int r = ask_again(socket, answers, err);
-
-		if (r)
-			return r;
+	while (!r && has_earlier_report(*answers, asked_ms) && cm_clock_ms() < end_ms)
+		r = ask_again(socket, answers, err);
+	first = outdated_vgs(*answers);
+	last = json_incref(first);
+	while (!r && json_object_size(last) && cm_clock_ms() < end_ms) {
+		r = ask_again(socket, answers, err);
 		json_decref(last);
 		last = outdated_vgs(*answers);
 	}
+	if (r)
+		return r;
 	/* A VG that keeps changing is always outdated, but has been read since the question. */
 	DOC_EACH_MEMBER(vg, last)
 		if (doc_number(vg, "seqno") == doc_number(doc_get(first, DOC_KEY(vg)), "seqno"))
