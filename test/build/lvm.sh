@@ -16,8 +16,9 @@ export PATH=$dir/sbin:$PATH HOME=$dir LVM_SYSTEM_DIR=$dir LVM_SUPPRESS_FD_WARNIN
 compile() {
 	${CC:-cc} -D_GNU_SOURCE -DCM_SBIN_DIR="\"$dir/sbin\"" -DLVM_PATH="\"$plain\"" -I"$src" "$@"
 }
-shared=("$src"/lib/lvm/{guarded_io,hung_devices,lvm_plain,preload,reap}.c
-	"$src"/base/{assert,block_path,clock,fds,file,process}.c "-DCM_RUN_DIR=\"$PWD\"")
+shared=("$src"/lib/lvm/{guarded_io,hung_devices,lvm_plain,preload}.c
+	"$src"/base/{assert,block_path,busy_node,clock,fds,file,pool,process,sysfs,timed_call}.c
+	"-DCM_RUN_DIR=\"$PWD\"")
 compile -o sbin/lvm.cmirror "$src"/tools/lvm/*.c "${shared[@]}"
 compile -o lib/cmirror/lvm-shell.so -shared -fPIC -fvisibility=hidden \
 	"$src"/tools/lvm/{preload/*,dispatch,command_line}.c "${shared[@]}"
