@@ -131,6 +131,14 @@ static uint32_t set_causes(const struct aftermath *after, const struct survival_
 	return causes | (lv->is_mirror ? mirror_causes(after, lv, &left, users) : 0);
 }
 
+/* What keeps LVM from running a command on the VG. */
+static uint32_t command_causes(const struct aftermath *after, size_t vg)
+{
+	return (after->has_quorum ? 0 : CAUSE_BIT(NO_QUORUM)) |
+	       (keeps_metadata(after, vg) ? 0 : CAUSE_BIT(NO_METADATA)) |
+	       (after->is_lvm_hung ? CAUSE_BIT(QUEUEING) : 0);
+}
+
 static uint32_t lv_causes(const struct aftermath *after, const struct survival_lv *lv)
 {
 	uint64_t users = after->loss->is_ideal ? 0 : lv->active_on & after->survivors;
@@ -142,23 +150,22 @@ static uint32_t lv_causes(const struct aftermath *after, const struct survival_l
 		causes |= set_causes(after, lv, &lv->set[i], users);
 	if (causes & LOST_CAUSES)
 		return causes;
-	if (!after->has_quorum && (!users || lv->is_mirror || lv->is_snapshot))
+	if (!after->has_quorum && (lv->is_mirror || lv->is_snapshot))
 		causes |= CAUSE_BIT(NO_QUORUM);
 	if (regions && 2 * after->loss->regions >= regions)
 		causes |= CAUSE_BIT(NO_HEARTBEAT);
 	if (!users && lv->is_unfinished)
 		causes |= CAUSE_BIT(UNFINISHED);
-	if (!users && !keeps_metadata(after, lv->vg))
-		causes |= CAUSE_BIT(NO_METADATA);
-	if (!users && after->is_lvm_hung)
-		causes |= CAUSE_BIT(QUEUEING);
+	if (!users)
+		causes |= command_causes(after, lv->vg);
 	return causes;
 }
 
 static uint32_t lost_store_causes(const struct aftermath *after, const struct survival_lv *origin)
 {
+	/* Its writes wait until the metadata marks the snapshot invalid. */
 	if (origin->active_on & after->survivors)
-		return 0;
+		return command_causes(after, origin->vg);
 	if (!origin->is_mirror)	/* plain LVM starts it, and takes it for partial */
 		return CAUSE_BIT(LOST_SNAPSHOT);
 	return after->survivors & after->cluster->refuse_degraded ? CAUSE_BIT(MODE) : 0;

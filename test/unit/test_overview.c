@@ -571,6 +571,22 @@ static void test_survival(void)
 	predicts("@west", "- -");
 }
 
+/* The origin's writes wait until the metadata marks its lost snapshot invalid. */
+static void test_lost_store(void)
+{
+	voting_cluster();
+	set_all("", "{'snapshots':{'S':{'name':'vg/s', 'vg':'V', 'origin':'vg/m0', 'pvs':['A']}}}");
+	set_all("vgs.V.pvs.B", "{'lacks_metadata':true}");
+	predicts("@east", "no-copy no-metadata");
+	set_all("vgs.V.pvs", "{'C':{'name':'C', 'reach':'ok'}}");
+	predicts("@east", "no-copy -");
+	set(2, "", "{'queueing':{'C':1}}");
+	predicts("C", "- -");
+	predicts("@east C", "no-copy no-metadata");
+	set_all("vgs.V.pvs.B", "{'lacks_metadata':false}");
+	predicts("@east C", "no-copy queueing");
+}
+
 static void test_busy_nodes(void)
 {
 	voting_cluster();
@@ -761,6 +777,7 @@ int main(void)
 	test_paths_return_during_view();
 	test_reported_arrays();
 	test_survival();
+	test_lost_store();
 	OK(types_vary(answers) > 500, "no value of the wrong type harms a prediction");
 	test_damage();
 	test_setup();
