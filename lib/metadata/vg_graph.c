@@ -52,7 +52,8 @@ const struct lv_node *vg_graph_find_uuid(const struct vg_graph *graph, const cha
 	return lv && *uuid && !strcmp(lv->uuid, uuid) ? lv : NULL;
 }
 
-const struct lv_node *vg_graph_follow(const struct vg_graph *graph, const char *name)
+/* Returns the LV that an area names, or NULL. A PV with that name takes precedence, as in LVM. */
+static const struct lv_node *area_lv_find(const struct vg_graph *graph, const char *name)
 {
 	const struct lv_node *lv = vg_graph_find(graph, name);
 
@@ -137,7 +138,7 @@ static void link_follow(struct vg_graph *graph, struct lv_node *lv,
 
 		if (v->type != DM_CFG_STRING)
 			continue;
-		found = v->next ? vg_graph_follow(graph, v->v.str) : vg_graph_find(graph, v->v.str);
+		found = v->next ? area_lv_find(graph, v->v.str) : vg_graph_find(graph, v->v.str);
 		if (!found)
 			continue;
 		other = &graph->lv[found - graph->lv];

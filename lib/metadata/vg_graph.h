@@ -44,8 +44,6 @@ const struct lv_node *vg_graph_find(const struct vg_graph *graph, const char *na
 const struct lv_node *vg_graph_find_uuid(const struct vg_graph *graph, const char *uuid);
 /* The position in by_name of the first LV whose name is not less than @name. */
 const struct lv_node *const *vg_graph_seek(const struct vg_graph *graph, const char *name);
-/* The LV that a link names. LVM takes that name for a PV's first, and the result is NULL then. */
-const struct lv_node *vg_graph_follow(const struct vg_graph *graph, const char *name);
 
 /* ---- All of the following take NULL as an LV that has nothing. ---- */
 

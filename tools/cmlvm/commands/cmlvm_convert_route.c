@@ -34,6 +34,11 @@ static bool asks_for_mirror(const struct opts *opts)
 	return opts_is(opts, "type", "mirror");
 }
 
+bool convert_asks_for_redundancy(const struct opts *opts)
+{
+	return asks_for_mirror(opts) || asks_for_legs(opts);
+}
+
 /* Tells whether only the legs or the log change, so that the users of the LV notice nothing. */
 static bool keeps_data(const struct opts *opts)
 {

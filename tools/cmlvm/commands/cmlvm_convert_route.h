@@ -45,6 +45,8 @@ struct convert_route {
 
 /* Does every argument name an LV? Otherwise the first does, and the others are PVs. */
 bool convert_takes_lvs(const struct opts *opts);
+/* Does it ask for a mirror, with --type or with a positive --mirrors? */
+bool convert_asks_for_redundancy(const struct opts *opts);
 
 /*
  * Adds --type mirror where -m means that: under a mirror policy, and if @default_type says so,

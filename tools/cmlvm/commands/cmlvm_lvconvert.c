@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* cmlvm_lvconvert.c - lvconvert: finds the LV, plans the route, and carries out its steps. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "lib/daemon/paths.h"
@@ -53,9 +52,7 @@ static int store_open(struct convert *c, struct opts *opts)
 
 	if (!store_find(&c->lv, opts, &c->lv))
 		return DECLINED;
-	becomes_mirror = c->lv.is_linear &&
-			 (opts_is(opts, "type", "mirror") ||
-			  strtol(opts_value(opts, "mirrors") ?: "0", NULL, 10) > 0);
+	becomes_mirror = c->lv.is_linear && convert_asks_for_redundancy(opts);
 	if (log_copies_asked(opts) == LOG_COPIES_NONE || opts_has(opts, "splitmirrors") ||
 	    (becomes_mirror && !store_can_be_mirrored(&c->lv, opts, &why))) {
 		(void)fprintf(stderr, "  Cannot convert snapshot %s/%s: %s.\n", c->lv.vg, c->lv.lv,
