@@ -2,8 +2,8 @@
 /*
  * lv_type.h - what each type of LV supplies to the graph of a VG (doc/internals/lv-types.md).
  *
- * Only this folder knows the names of LVM's segment types, and the keys with which their segments
- * refer to other LVs. The tables are constant.
+ * The graph learns from here the names of LVM's segment types, and the keys with which their
+ * segments refer to other LVs. The tables are constant.
  */
 #ifndef CM_LV_TYPE_H
 #define CM_LV_TYPE_H
