@@ -187,7 +187,8 @@ int lvm_here_vg_text(const char *dir, const char *vg_name, bool has_lock, char *
 
 	if (r)
 		return r;
-	r = lvm_here_run(word, CM_ARRAY_COUNT(word) - !has_lock, NULL, NULL, NULL, err);
+	r = lvm_here_run(lvm_here_exec, word, CM_ARRAY_COUNT(word) - !has_lock, NULL, NULL, NULL,
+			 err);
 	if (r)
 		cm_err_wrap(err, "metadata of volume group %s", vg_name);
 	return text_take(r, path, text, err);

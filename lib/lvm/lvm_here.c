@@ -51,9 +51,7 @@ static void on_message(int level, const char *text)
 		here.line(here.ctx, text);
 }
 
-/* 'word' 'word' ...: free() it. NULL with *bad = the word that cannot be said so, or without
- * memory. */
-static char *quote(const char *const *word, size_t count, const char **bad)
+char *lvm_here_line(const char *const *word, size_t count, const char **bad)
 {
 	size_t size = strlen(here.disks) + 2;
 	bool adds_disks = *here.disks;
@@ -128,8 +126,11 @@ static int input_replace(const char *const *word, size_t count)
 	return r ? r : saved;
 }
 
-/* lvcreate rejects --lockopt for a mirror, but a handle keeps that of an earlier command. */
-static void lock_options_move(void *handle, const char *const *word, size_t count, char *line)
+/*
+ * Removes --lockopt from the @line of an lvcreate, which rejects it for a mirror. Returns a primer
+ * that has the option, for free(), or NULL if none is needed.
+ */
+static char *lock_options_move(const char *const *word, size_t count, char *line)
 {
 	const char *primer[4] = { "vgrename", "same", "same" }, *bad;	/* fails before any I/O */
 	bool is_mirror = false;
@@ -142,25 +143,50 @@ static void lock_options_move(void *handle, const char *const *word, size_t coun
 	}
 	option = strstr(line, "'--lockopt=");
 	if (strcmp(word[0], "lvcreate") != 0 || !is_mirror || !option || !primer[3])
-		return;
-	text = quote(primer, CM_ARRAY_COUNT(primer), &bad);
-	if (!text)
-		return;
-	(void)lvm2_run(handle, text);
-	memset(option, ' ', strlen(primer[3]) + 2);
-	free(text);
+		return NULL;
+	text = lvm_here_line(primer, CM_ARRAY_COUNT(primer), &bad);
+	if (text)
+		memset(option, ' ', strlen(primer[3]) + 2);
+	return text;
+}
+
+/*
+ * A handle lives for one command only, because it keeps some options: after a look with
+ * --nolocking, an activation would take no locks either. lvm2_disable_dmeventd_monitoring() is not
+ * called, because it also makes LVM ignore the devices file.
+ */
+int lvm_here_call(const char *primer, const char *line, lvm_message_fn *message,
+		  void (*on_start)(void))
+{
+	mode_t mask = umask(022);
+	int code = -ELIBACC;
+	void *handle;
+
+	(void)umask(mask);
+	here.message = message;
+	lvm2_log_fn(on_log);
+	handle = lvm2_init();
+	if (handle) {
+		here.message = NULL;
+		if (primer)
+			(void)lvm2_run(handle, primer);
+		here.message = message;
+		if (on_start)
+			on_start();
+		code = lvm2_run(handle, line);
+		lvm2_exit(handle);
+	}
+	(void)umask(mask);	/* the library has its own */
+	return code == LVM2_COMMAND_SUCCEEDED ? 0 : code;
 }
 
 int lvm_here_exec(const char *const *word, size_t count, lvm_message_fn *message,
 		  struct cm_errmsg *err)
 {
 	const char *bad;
-	char *all = quote(word, count, &bad);
-	mode_t mask = umask(022);
-	void *handle;
+	char *all = lvm_here_line(word, count, &bad), *primer;
 	int code, input;
 
-	(void)umask(mask);
 	if (!all) {
 		cm_err_set(err, "%s%s", bad ? bad : "a command",
 			   bad ? ": an argument with both kinds of quotes cannot be passed on" :
@@ -173,31 +199,23 @@ int lvm_here_exec(const char *const *word, size_t count, lvm_message_fn *message
 		free(all);
 		return input;
 	}
-	here.message = message;
-	lvm2_log_fn(on_log);
-	handle = lvm2_init();
-	here.message = NULL;
-	if (handle)
-		lock_options_move(handle, word, count, all);
-	here.message = message;
-	code = handle ? lvm2_run(handle, all) : LVM2_PROCESSING_FAILED;
-	if (handle)
-		lvm2_exit(handle);
+	primer = lock_options_move(word, count, all);
+	code = lvm_here_call(primer, all, message, NULL);
 	here.message = NULL;
 	(void)dup2(input, STDIN_FILENO);
 	(void)close(input);
 	clearerr(stdin);
-	(void)umask(mask);	/* the library has its own */
+	free(primer);
 	free(all);
-	if (code == LVM2_COMMAND_SUCCEEDED)
+	if (!code)
 		return 0;
 	cm_err_set(err, "%s failed without a message", word[0]);
 	return code == LVM2_INVALID_PARAMETERS ? -EINVAL : -EIO;
 }
 
-int lvm_here_run_by(lvm_exec_fn *exec, const char *const *word, size_t count,
-		    void (*line)(void *ctx, const char *text), void *ctx, struct lvm_size *size,
-		    struct cm_errmsg *err)
+int lvm_here_run(lvm_exec_fn *exec, const char *const *word, size_t count,
+		 void (*line)(void *ctx, const char *text), void *ctx, struct lvm_size *size,
+		 struct cm_errmsg *err)
 {
 	int r;
 
@@ -211,10 +229,4 @@ int lvm_here_run_by(lvm_exec_fn *exec, const char *const *word, size_t count,
 	if (r && *here.complaint)
 		cm_err_set(err, "%s", here.complaint);
 	return r;
-}
-
-int lvm_here_run(const char *const *word, size_t count, void (*line)(void *ctx, const char *text),
-		 void *ctx, struct lvm_size *size, struct cm_errmsg *err)
-{
-	return lvm_here_run_by(lvm_here_exec, word, count, line, ctx, size, err);
 }

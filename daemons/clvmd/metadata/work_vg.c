@@ -162,7 +162,7 @@ static int words_run(const struct work_command *command, char *copy, struct cm_e
 	/* LVM can check the file system only on the real LV. */
 	if (held.work)
 		transaction_select(held.work->vg, command->checks_fs ? NULL : held.work->pvs);
-	return lvm_here_run_by(transaction_exec, word, n, command->line, NULL, command->trial, err);
+	return lvm_here_run(transaction_exec, word, n, command->line, NULL, command->trial, err);
 }
 
 /*

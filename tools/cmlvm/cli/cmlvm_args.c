@@ -55,30 +55,3 @@ bool args_hold(const struct args *args, const char *word)
 			return true;
 	return false;
 }
-
-char *args_line(const struct args *args, const char **bad_word)
-{
-	size_t len_bytes = 1;
-	char *line, *end;
-
-	for (size_t i = 0; i < args->count; i++) {
-		if (strchr(args->word[i], '\'') && strchr(args->word[i], '"')) {
-			*bad_word = args->word[i];
-			return NULL;
-		}
-		len_bytes += strlen(args->word[i]) + 3;
-	}
-	line = end = cmlvm_alloc(len_bytes, 1);
-	for (size_t i = 0; i < args->count; i++) {
-		char quote = strchr(args->word[i], '\'') ? '"' : '\'';
-		size_t word_bytes = strlen(args->word[i]);
-
-		if (i)
-			*end++ = ' ';
-		*end++ = quote;
-		memcpy(end, args->word[i], word_bytes);
-		end += word_bytes;
-		*end++ = quote;
-	}
-	return line;
-}

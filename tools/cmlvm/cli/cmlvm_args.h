@@ -19,15 +19,6 @@ const char *args_tabbed(const struct args *args);
 
 bool args_hold(const struct args *args, const char *word);
 
-/*
- * Join all words into the one-line form that liblvm2cmd splits: words apart by spaces, each in
- * quotes.
- *
- * Returns a string the caller frees, or NULL when a word holds both kinds of quotes, which that
- * form cannot express; *@bad_word then is that word.
- */
-char *args_line(const struct args *args, const char **bad_word);
-
 /* strdup() and malloc() that end the program when memory is out. */
 char *cmlvm_strdup(const char *s);
 void *cmlvm_alloc(size_t count, size_t size_bytes);

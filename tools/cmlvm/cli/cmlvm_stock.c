@@ -2,14 +2,12 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <libdevmapper.h>
 #include <lvm2cmd.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -44,16 +42,11 @@ static void messages_forget(void)
 	stock.message_count = 0;
 }
 
-/* The log function of liblvm2cmd: one call per line, no context argument, hence the static above.
- */
-static void message_keep(int level, const char *file, int line, int dm_errno, const char *text)
+/* The library calls this for each line, and gives it no context, hence the static above. */
+static void message_keep(int level, const char *text)
 {
 	struct message *grown;
 
-	(void)file;
-	(void)line;
-	(void)dm_errno;
-	level &= 7; /* higher bits route the text inside lvm */
 	if (stock.observer)
 		stock.observer(level, text);
 	if (level > LVM2_LOG_PRINT) {
@@ -72,28 +65,6 @@ static void message_keep(int level, const char *file, int line, int dm_errno, co
 void stock_set_verbose(unsigned int verbose_count)
 {
 	stock.verbose_count = verbose_count;
-}
-
-/*
- * A handle lives for one command only. Some options of a command stay behind in it: after a look
- * with
- * --nolocking the next command, an activation, would take no locks either.
- */
-static void *handle_open(void)
-{
-	void *handle;
-
-	/* Newer LVM prints reports through our libdevmapper, and keeps a log function of ours. */
-	dm_log_with_errno_init(NULL);
-	lvm2_log_fn(message_keep);
-	handle = lvm2_init();
-	if (!handle) {
-		fputs("  Cannot initialize the LVM library (liblvm2cmd).\n", stderr);
-		return NULL;
-	}
-	/* No lvm2_disable_dmeventd_monitoring(): it also makes LVM ignore the devices file. */
-	messages_forget();
-	return handle;
 }
 
 void stock_close(void)
@@ -242,7 +213,7 @@ static void lines_keep(struct memory_file file, int level)
 	while ((line = strsep(&rest, "\n")) != NULL)
 		if (*line)
 			message_keep(strstr(line, "WARNING: ") || strstr(line, " without a lock") ?
-				     LVM2_LOG_PRINT : level, "", 0, 0, line + strspn(line, " "));
+				     LVM2_LOG_PRINT : level, line + strspn(line, " "));
 	free(text);
 	(void)close(file.fd);
 }
@@ -268,11 +239,19 @@ static int run_in_child(const struct args *words)
 	return WIFEXITED(status) ? WEXITSTATUS(status) : STOCK_FAILED;
 }
 
-/* A test run may get one more word. */
-bool stock_can_ask(const struct args *words)
+/* Returns NULL if liblvm2cmd cannot take @words and @spare_count more. */
+static char *line_of(const struct args *words, size_t spare_count)
 {
 	const char *bad_word;
-	char *line = words->count + 1 < WORDS_MAX ? args_line(words, &bad_word) : NULL;
+
+	if (words->count + spare_count >= WORDS_MAX)
+		return NULL;
+	return lvm_here_line((const char *const *)words->word, words->count, &bad_word);
+}
+
+bool stock_can_ask(const struct args *words)
+{
+	char *line = line_of(words, 1);	/* a test run may get one more word */
 	bool is_here = line;
 
 	free(line);
@@ -281,28 +260,20 @@ bool stock_can_ask(const struct args *words)
 
 static int run_once(const char *primer, const struct args *words)
 {
-	mode_t umask_before = umask(022);
-	const char *bad_word;
-	void *handle = NULL;
-	char *line;
+	char *line = line_of(words, 0);
 	int code;
 
-	umask(umask_before);
 	messages_forget();
-	line = words->count < WORDS_MAX ? args_line(words, &bad_word) : NULL;
 	if (!line)
 		return run_in_child(words);
-	handle = handle_open();
-	if (handle && primer) {
-		(void)lvm2_run(handle, primer);
-		messages_forget();
-	}
-	code = handle ? lvm2_run(handle, line) : LVM2_PROCESSING_FAILED;
-	if (handle)
-		lvm2_exit(handle);
-	umask(umask_before); /* the library has its own */
+	/* Newer LVM prints reports through our libdevmapper, and keeps a log function of ours. */
+	dm_log_with_errno_init(NULL);
+	code = lvm_here_call(primer, line, message_keep, messages_forget);
 	free(line);
-	return code == LVM2_COMMAND_SUCCEEDED ? STOCK_OK : code;
+	if (code != -ELIBACC)
+		return code;
+	fputs("  Cannot initialize the LVM library (liblvm2cmd).\n", stderr);
+	return STOCK_FAILED;
 }
 
 int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx)
@@ -336,7 +307,7 @@ static void message_take(int level, const char *text)
 {
 	/* That is an effect of the options that a transaction adds. */
 	if (!strstr(text, " lock in lvmlockd"))
-		message_keep(level, "", 0, 0, text);
+		message_keep(level, text);
 }
 
 int stock_run_unlocked(const struct args *words)
