@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "base/file.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -96,16 +96,45 @@ bool file_system_is_full(const char *dir)
 	return is_full;
 }
 
-void file_each(const char *dir, void (*fn)(void *ctx, const char *name), void *ctx)
+glob_t paths_find(const char *fmt, ...)
 {
-	DIR *stream = opendir(dir);
+	char pattern[PATH_MAX];
+	glob_t found = {};
+	va_list args;
 
-	if (!stream)
-		return;
-	for (const struct dirent *entry; (entry = readdir(stream));)
-		if (entry->d_type != DT_DIR)
-			fn(ctx, entry->d_name);
-	(void)closedir(stream);
+	va_start(args, fmt);
+	(void)vsnprintf(pattern, sizeof(pattern), fmt, args);
+	va_end(args);
+	if (!glob(pattern, GLOB_BRACE, NULL, &found))
+		return found;
+	globfree(&found);
+	return (glob_t){};
+}
+
+DIR *dir_open(const char *fmt, ...)
+{
+	char path[PATH_MAX];
+	va_list args;
+
+	va_start(args, fmt);
+	(void)vsnprintf(path, sizeof(path), fmt, args);
+	va_end(args);
+	return opendir(path);
+}
+
+const char *dir_next(DIR *dir)
+{
+	for (const struct dirent *entry; (entry = readdir(dir));)
+		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+			return entry->d_name;
+	return NULL;
+}
+
+void dir_close(DIR **dir)
+{
+	if (*dir)
+		(void)closedir(*dir);
+	*dir = NULL;
 }
 
 struct memory_file memory_file_create(const char *text)

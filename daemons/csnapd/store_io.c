@@ -2,13 +2,13 @@
 /* store_io.c - see store_io.h. */
 #include "daemons/csnapd/store_io.h"
 
-#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/sysfs.h"
 
 #define HUNG_MS	10000u	/* as for a mirror leg */
@@ -86,22 +86,16 @@ static uint64_t hung_for_ms(struct store_io *io, uint32_t wait_ms)
 /* A mirror drops the leg that hangs, which takes longer than the limit on its path. */
 static bool is_mirrored(const struct instance *instance)
 {
-	char pattern[96], name[256];
-	bool has_leg = false;
 	struct stat store;
-	glob_t found;
+	char name[256];
 
 	if (fstat(instance->store_fd, &store))
 		return false;
-	(void)snprintf(pattern, sizeof(pattern), "/sys/dev/block/%u:%u/slaves/*/dm/name",
-		       major(store.st_rdev), minor(store.st_rdev));
-	if (glob(pattern, GLOB_NOSORT, NULL, &found))
-		return false;
-	for (size_t i = 0; i < found.gl_pathc; i++)
-		has_leg |= cm_sysfs_line(name, sizeof(name), "%s", found.gl_pathv[i]) &&
-			   strstr(name, "_mimage_");
-	globfree(&found);
-	return has_leg;
+	PATH_EACH(path, "/sys/dev/block/%u:%u/slaves/*/dm/name", major(store.st_rdev),
+		  minor(store.st_rdev))
+		if (cm_sysfs_line(name, sizeof(name), "%s", path) && strstr(name, "_mimage_"))
+			return true;
+	return false;
 }
 
 /* A copy also waits for an origin that is suspended or recovering, so only store I/O counts. */

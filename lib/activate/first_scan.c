@@ -2,7 +2,6 @@
 #include "lib/activate/first_scan.h"
 
 #include <fcntl.h>
-#include <glob.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,14 +54,11 @@ void first_scan_remember(const char *vg_uuid, const char *vg, uint32_t deadline_
 /* Returns the longest deadline, and all files as one text to free(). */
 static uint64_t deadlines_recall(char **all)
 {
+	PATHS_AUTO files = paths_find(FILE_PREFIX "*");
 	uint64_t deadline_s = 0;
-	glob_t files;
 	size_t len;
-	FILE *out;
+	FILE *out = files.gl_pathc ? open_memstream(all, &len) : NULL;
 
-	if (glob(FILE_PREFIX "*", 0, NULL, &files))
-		return 0;
-	out = open_memstream(all, &len);
 	for (char **path = files.gl_pathv; out && *path; path++) {
 		char *text = file_text(*path);
 
@@ -70,7 +66,6 @@ static uint64_t deadlines_recall(char **all)
 		(void)fputs(text ?: "", out);
 		free(text);
 	}
-	globfree(&files);
 	return out && !fclose(out) ? deadline_s * 1000 : 0;
 }
 

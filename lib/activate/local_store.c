@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/activate/local_store.h"
 
-#include <dirent.h>
 #include <libdevmapper.h>
 #include <limits.h>
 #include <stdio.h>
@@ -9,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/multipath.h"
@@ -159,13 +159,9 @@ void local_store_read_status(struct local_store *store)
 
 void local_store_each(const char *dir, local_store_fn *fn, void *ctx)
 {
-	DIR *links = opendir(dir);
 	struct local_store store;
 
-	if (!links)
-		return;
-	for (const struct dirent *entry = readdir(links); entry; entry = readdir(links))
-		if (*entry->d_name != '.' && local_store_read(dir, entry->d_name, &store))
+	DIR_EACH(name, "%s", dir)
+		if (*name != '.' && local_store_read(dir, name, &store))
 			fn(ctx, &store);
-	(void)closedir(links);
 }

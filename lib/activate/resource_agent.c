@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/activate/resource_agent.h"
 
-#include <glob.h>
 #include <libdevmapper.h>
 #include <limits.h>
 #include <stdio.h>
@@ -10,6 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
+#include "base/sysfs.h"
 #include "lib/daemon/pacemaker.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/dmdev.h"
@@ -47,22 +48,12 @@ void resource_agent_note(const char *vg, enum agent_step step)
 
 static bool pacemaker_runs(void)
 {
-	bool runs = false;
-	glob_t names;
+	char name[32];
 
-	if (glob("/proc/[0-9]*/comm", GLOB_NOSORT, NULL, &names))
-		return false;
-	for (size_t i = 0; i < names.gl_pathc && !runs; i++) {
-		FILE *file = fopen(names.gl_pathv[i], "re");
-		char name[32];
-
-		if (!file)
-			continue;
-		runs = fgets(name, sizeof(name), file) && !strncmp(name, "pacemaker", 9);
-		(void)fclose(file);
-	}
-	globfree(&names);
-	return runs;
+	PATH_EACH(path, "/proc/[0-9]*/comm")
+		if (cm_sysfs_line(name, sizeof(name), "%s", path) && !strncmp(name, "pacemaker", 9))
+			return true;
+	return false;
 }
 
 bool resource_agent_may_manage(const char *vg)

@@ -2,7 +2,6 @@
 /* alarm.c - the file DM_UUID.KIND has one line for each member of struct alarm, in that order. */
 #include "lib/daemon/alarm.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
@@ -111,19 +110,11 @@ bool alarm_clear(const char *kind, const char *dm_uuid)
 
 void alarm_each(const char *kind, void (*fn)(void *ctx, const struct alarm *alarm), void *ctx)
 {
-	struct dirent **entry = NULL;
-	int count = scandir(alarm_dir, &entry, NULL, alphasort);
-	char path[PATH_MAX];
 	struct alarm alarm;
 
-	for (int i = 0; i < count; i++) {
-		(void)snprintf(path, sizeof(path), "%s/%s", alarm_dir, entry[i]->d_name);
-		if (*entry[i]->d_name != '.' && file_read(path, &alarm) &&
-		    (!kind || !strcmp(kind, alarm.kind)))
+	PATH_EACH(path, "%s/*", alarm_dir)
+		if (file_read(path, &alarm) && (!kind || !strcmp(kind, alarm.kind)))
 			fn(ctx, &alarm);
-		free(entry[i]);
-	}
-	free((void *)entry);
 }
 
 bool alarm_is_in_vg(const struct alarm *alarm, const char *vg)

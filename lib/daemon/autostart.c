@@ -35,7 +35,8 @@ bool autostart_is_pending(const char *vg)
 
 void autostart_each(void (*fn)(void *ctx, const char *vg), void *ctx)
 {
-	file_each(AUTOSTART_DIR, fn, ctx);
+	DIR_EACH(vg, AUTOSTART_DIR)
+		fn(ctx, vg);
 }
 
 bool autostart_excludes(const char *vg, const char *dm_uuid)

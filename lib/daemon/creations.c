@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -32,30 +33,17 @@ void creation_end(void)
 	own_fd = -1;
 }
 
-struct listing {
-	const char *dir;
-	void (*fn)(void *ctx, const char *dm_uuid);
-	void *ctx;
-};
-
-static void file_visit(void *ctx, const char *name)
-{
-	const struct listing *listing = ctx;
-	char path[PATH_MAX];
-	int fd;
-
-	(void)snprintf(path, sizeof(path), "%s/%s", listing->dir, name);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return;
-	if (flock(fd, LOCK_SH | LOCK_NB))
-		listing->fn(listing->ctx, name);
-	else
-		(void)unlink(path);
-	(void)close(fd);
-}
-
 void creations_each(const char *dir, void (*fn)(void *ctx, const char *dm_uuid), void *ctx)
 {
-	file_each(dir, file_visit, &(struct listing){ dir, fn, ctx });
+	PATH_EACH(path, "%s/*", dir) {
+		int fd = open(path, O_RDONLY | O_CLOEXEC);
+
+		if (fd < 0)
+			continue;
+		if (flock(fd, LOCK_SH | LOCK_NB))
+			fn(ctx, basename(path));
+		else
+			(void)unlink(path);
+		(void)close(fd);
+	}
 }

@@ -32,11 +32,10 @@ void pv_link_set(uint32_t pv, const char *device)
 	(void)!symlink(device, path);
 }
 
-static void report_if_same(void *ctx, const char *name)
+static void report_if_same(const struct stat *device, const char *name)
 {
 	uint32_t pv = (uint32_t)strtoul(name, NULL, 16);
 	char path[PATH_MAX], request[CTL_REQ_MAX];
-	const struct stat *device = ctx;
 	struct cm_errmsg ignored;
 	struct stat linked;
 
@@ -51,5 +50,6 @@ void pv_flush_error_report(const char *device)
 	struct stat st;
 
 	if (!stat(device, &st) && S_ISBLK(st.st_mode))
-		file_each(LINK_DIR, report_if_same, &st);
+		DIR_EACH(name, LINK_DIR)
+			report_if_same(&st, name);
 }

@@ -3,7 +3,6 @@
 
 #include <ctype.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +12,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/sysfs.h"
 
 /* SPC-4, Device Identification VPD page */
@@ -93,16 +93,11 @@ static void designators_add(struct array_ids *ids, const char *kind, const char 
 static bool matches_add(struct array_ids *ids, const char *dir, const char *pattern,
 			const char *kind, match_fn *fn)
 {
-	char whole[PATH_MAX];
-	glob_t found;
+	PATHS_AUTO found = paths_find("%s/%s", dir, pattern);
 
-	(void)snprintf(whole, sizeof(whole), "%s/%s", dir, pattern);
-	if (glob(whole, GLOB_BRACE, NULL, &found))
-		return false;
-	for (char **path = found.gl_pathv; *path; path++)
-		fn(ids, kind, *path);
-	globfree(&found);
-	return true;
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		fn(ids, kind, found.gl_pathv[i]);
+	return found.gl_pathc;
 }
 
 /* Its kernel name means nothing on another node. */

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/mount_table.h"
 
@@ -23,19 +24,14 @@ static bool any_above(const char *dir, device_test *test, const void *ctx)
 {
 	const char *name = basename(dir);
 	char path[PATH_MAX];
-	bool is_found = false;
-	glob_t above;
 
 	(void)snprintf(path, sizeof(path), "/dev/%s", name);
 	if (test(path, ctx))
 		return true;
-	(void)snprintf(path, sizeof(path), "%s/{holders/,%s}*", dir, name);
-	if (glob(path, GLOB_BRACE, NULL, &above))
-		return false;
-	for (size_t i = 0; i < above.gl_pathc && !is_found; i++)
-		is_found = any_above(above.gl_pathv[i], test, ctx);
-	globfree(&above);
-	return is_found;
+	PATH_EACH(above, "%s/{holders/,%s}*", dir, name)
+		if (any_above(above, test, ctx))
+			return true;
+	return false;
 }
 
 static bool is_accepted(const char *path, const void *filter)
@@ -81,18 +77,10 @@ bool block_stack_has_system(const char *dir)
 
 static bool any_holder(dev_t dev, device_test *test)
 {
-	char pattern[64];
-	bool is_found = false;
-	glob_t above;
-
-	(void)snprintf(pattern, sizeof(pattern), "/sys/dev/block/%u:%u/holders/*", major(dev),
-		       minor(dev));
-	if (glob(pattern, GLOB_NOSORT, NULL, &above))
-		return false;
-	for (char **dir = above.gl_pathv; *dir && !is_found; dir++)
-		is_found = test(*dir, NULL);
-	globfree(&above);
-	return is_found;
+	PATH_EACH(dir, "/sys/dev/block/%u:%u/holders/*", major(dev), minor(dev))
+		if (test(dir, NULL))
+			return true;
+	return false;
 }
 
 static bool is_lv(const char *dir, const void *ctx)

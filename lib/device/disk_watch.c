@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/device/disk_watch.h"
 
-#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/device_filter.h"
 #include "lib/device/multipath.h"
@@ -30,12 +30,12 @@ static bool may_be_pv(const char *dir)
 void disk_watch_start(struct disk_watch *watch, bool (*is_left_out)(const void *ctx, dev_t dev),
 		      const void *ctx)
 {
+	PATHS_AUTO all = paths_find("/sys/class/block/*");
 	char path[64], uuid[64];
 	struct device_filter *filter;
 	struct stat st;
-	glob_t all;
 
-	if (glob("/sys/class/block/*", 0, NULL, &all))
+	if (!all.gl_pathc)
 		return;
 	hung_devices_mode_set(HUNG_READ_ALL);
 	filter = device_filter_load();
@@ -57,7 +57,6 @@ void disk_watch_start(struct disk_watch *watch, bool (*is_left_out)(const void *
 			.ours_ms = hung_device_is_listed(st.st_rdev) ? cm_clock_ms() + ADOPT_MS : 0,
 		};
 	}
-	globfree(&all);
 	device_filter_free(filter);
 }
 

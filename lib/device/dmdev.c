@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <stdarg.h>
-#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +17,7 @@
 #include <libdevmapper.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "lib/device/private_name.h"
 
 #define RETRY_STEP_MS	100u
@@ -582,15 +582,11 @@ static void dangling_links_remove(void)
 {
 	static const char prefix[] = "../dm-";
 	char target[sizeof(prefix)] = "";
-	glob_t links;
 
-	if (glob("/dev/*/*", GLOB_NOSORT, NULL, &links))
-		return;
-	for (char **path = links.gl_pathv; *path; path++)
-		if (readlink(*path, target, strlen(prefix)) == (ssize_t)strlen(prefix) &&
-		    !strcmp(target, prefix) && access(*path, F_OK) && errno == ENOENT)
-			(void)unlink(*path);
-	globfree(&links);
+	PATH_EACH(path, "/dev/*/*")
+		if (readlink(path, target, strlen(prefix)) == (ssize_t)strlen(prefix) &&
+		    !strcmp(target, prefix) && access(path, F_OK) && errno == ENOENT)
+			(void)unlink(path);
 }
 
 /* A cookie is the key of a semaphore that counts its owner and the unfinished events. */

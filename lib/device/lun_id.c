@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/device/lun_id.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/dm-ioctl.h>
@@ -14,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/dev_number.h"
+#include "base/file.h"
 #include "base/hash.h"
 #include "base/sysfs.h"
 #include "lib/device/multipath.h"
@@ -105,19 +105,16 @@ static uint64_t wwid_read(const char *dir, uint64_t offset_sect)
 static uint64_t paths_wwid_read(const char *dir, uint64_t offset_sect)
 {
 	char path[PATH_MAX];
-	uint64_t wwid = 0;
-	DIR *paths;
 
-	(void)snprintf(path, sizeof(path), "%s/slaves", dir);
-	paths = opendir(path);
-	if (!paths)
-		return 0;
-	for (const struct dirent *entry; !wwid && (entry = readdir(paths));) {
-		(void)snprintf(path, sizeof(path), "%s/slaves/%s", dir, entry->d_name);
-		wwid = *entry->d_name == '.' ? 0 : wwid_read(path, offset_sect);
+	DIR_EACH(slave, "%s/slaves", dir) {
+		uint64_t wwid;
+
+		(void)snprintf(path, sizeof(path), "%s/slaves/%s", dir, slave);
+		wwid = wwid_read(path, offset_sect);
+		if (wwid)
+			return wwid;
 	}
-	(void)closedir(paths);
-	return wwid;
+	return 0;
 }
 
 static uint64_t instance_read(const char *dir)

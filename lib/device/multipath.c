@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/device/multipath.h"
 
-#include <glob.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +9,7 @@
 #include <libdevmapper.h>
 
 #include "base/dev_number.h"
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/dmdev.h"
 
@@ -112,27 +111,15 @@ static bool map_visit(const char *dir, multipath_fn *fn, void *ctx)
 
 void multipath_each(multipath_fn *fn, void *ctx)
 {
-	glob_t found;
-
-	if (glob("/sys/block/dm-*", 0, NULL, &found))
-		return;
-	for (size_t i = 0; i < found.gl_pathc; i++)
-		(void)map_visit(found.gl_pathv[i], fn, ctx);
-	globfree(&found);
+	PATH_EACH(dir, "/sys/block/dm-*")
+		(void)map_visit(dir, fn, ctx);
 }
 
 static void slaves_walk(const char *dir, multipath_fn *fn, void *ctx)
 {
-	char pattern[PATH_MAX];
-	glob_t found;
-
-	(void)snprintf(pattern, sizeof(pattern), "%s/slaves/*", dir);
-	if (glob(pattern, 0, NULL, &found))
-		return;
-	for (size_t i = 0; i < found.gl_pathc; i++)
-		if (!map_visit(found.gl_pathv[i], fn, ctx))
-			slaves_walk(found.gl_pathv[i], fn, ctx);
-	globfree(&found);
+	PATH_EACH(slave, "%s/slaves/*", dir)
+		if (!map_visit(slave, fn, ctx))
+			slaves_walk(slave, fn, ctx);
 }
 
 void multipath_each_at(dev_t dev, multipath_fn *fn, void *ctx)
@@ -154,17 +141,10 @@ bool multipath_is_map(const char *dir)
 /* A path can have LVs among its holders. */
 bool multipath_is_path_of(const char *dir, const char *map)
 {
-	char pattern[PATH_MAX];
-	bool is_path = false;
-	glob_t holders;
-
-	(void)snprintf(pattern, sizeof(pattern), "%s/{.,..}/holders/%s", dir, map);
-	if (glob(pattern, GLOB_BRACE, NULL, &holders))
-		return false;
-	for (size_t i = 0; !is_path && i < holders.gl_pathc; i++)
-		is_path = multipath_is_map(holders.gl_pathv[i]);
-	globfree(&holders);
-	return is_path;
+	PATH_EACH(holder, "%s/{.,..}/holders/%s", dir, map)
+		if (multipath_is_map(holder))
+			return true;
+	return false;
 }
 
 bool multipath_is_path(const char *dir)

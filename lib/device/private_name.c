@@ -40,31 +40,27 @@ enum private_match private_names_match(const char *dm_names, const char *dm_name
 	return PRIVATE_NO;
 }
 
-struct search {
-	const char *dm_name;
-	bool is_found;
-};
-
-static void list_search(void *ctx, const char *dm_uuid)
+static bool is_private(const char *dm_name)
 {
-	struct search *search = ctx;
 	char path[PATH_MAX], *dm_names;
+	bool is_found = false;
 
-	(void)snprintf(path, sizeof(path), PRIVATE_DIR "/%s", dm_uuid);
-	dm_names = file_text(path);
-	search->is_found |= private_names_match(dm_names, search->dm_name) != PRIVATE_NO;
-	free(dm_names);
+	DIR_EACH(dm_uuid, PRIVATE_DIR) {
+		(void)snprintf(path, sizeof(path), PRIVATE_DIR "/%s", dm_uuid);
+		dm_names = file_text(path);
+		is_found |= private_names_match(dm_names, dm_name) != PRIVATE_NO;
+		free(dm_names);
+	}
+	return is_found;
 }
 
 struct kernel_name private_name_apply(const char *dm_name)
 {
-	struct search search = { dm_name, false };
+	bool has_room = strlen(PRIVATE_PREFIX) + strlen(dm_name) < DM_NAME_LEN;
 	struct kernel_name name;
 
-	if (strlen(PRIVATE_PREFIX) + strlen(dm_name) < DM_NAME_LEN)
-		file_each(PRIVATE_DIR, list_search, &search);
 	(void)snprintf(name.text, sizeof(name.text), "%s%.128s",
-		       search.is_found ? PRIVATE_PREFIX : "", dm_name);
+		       has_room && is_private(dm_name) ? PRIVATE_PREFIX : "", dm_name);
 	return name;
 }
 

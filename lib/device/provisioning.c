@@ -3,7 +3,6 @@
 
 #include <fcntl.h>
 #include <fnmatch.h>
-#include <glob.h>
 #include <libgen.h>
 #include <limits.h>
 #include <linux/nvme_ioctl.h>
@@ -12,6 +11,8 @@
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
+
+#include "base/file.h"
 
 #define ATTRIBUTE_BYTES		256
 #define SCSI_LBPRZ_BYTE		5	/* in the Logical Block Provisioning page */
@@ -56,17 +57,12 @@ static bool nvme_reads_zeros(const char *name)
 
 static bool slaves_read_zeros(const char *dir)
 {
-	char pattern[PATH_MAX + NAME_MAX];
-	bool is_promised = true;
-	glob_t slaves;
+	PATHS_AUTO slaves = paths_find("%s/slaves/*", dir);
 
-	(void)snprintf(pattern, sizeof(pattern), "%s/slaves/*", dir);
-	if (glob(pattern, 0, NULL, &slaves))
-		return false;
-	for (size_t i = 0; i < slaves.gl_pathc && is_promised; i++)
-		is_promised = provisioning_reads_zeros(slaves.gl_pathv[i]);
-	globfree(&slaves);
-	return is_promised;
+	for (size_t i = 0; i < slaves.gl_pathc; i++)
+		if (!provisioning_reads_zeros(slaves.gl_pathv[i]))
+			return false;
+	return slaves.gl_pathc;
 }
 
 bool provisioning_reads_zeros(const char *dir)

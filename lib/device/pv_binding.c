@@ -3,15 +3,14 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/hash.h"
 #include "base/number_file.h"
 
@@ -120,15 +119,8 @@ int pv_binding_persist(uint64_t key, uint64_t wwid)
 
 void pv_binding_forget(uint64_t key)
 {
-	char pattern[PATH_MAX];
-	glob_t files;
-
-	(void)snprintf(pattern, sizeof(pattern), "%s*", path_of(PV_BINDING_DIR, key).text);
-	if (glob(pattern, GLOB_NOSORT, NULL, &files))
-		return;
-	for (char **path = files.gl_pathv; *path; path++)
-		(void)unlink(*path);
-	globfree(&files);
+	PATH_EACH(path, "%s*", path_of(PV_BINDING_DIR, key).text)
+		(void)unlink(path);
 }
 
 bool pv_binding_excludes(const char *pv_uuid, dev_t dev)

@@ -2,7 +2,6 @@
 #include "lib/device/queueing.h"
 
 #include <ctype.h>
-#include <glob.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 #include <sys/param.h>
 #include <sys/sysmacros.h>
 
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/dmdev.h"
 #include "lib/device/lun_id.h"
@@ -51,16 +51,8 @@ static void controller_visit(const char *dir, nvme_controller_fn *fn, void *ctx)
  */
 void nvme_controllers_each(const char *dir, nvme_controller_fn *fn, void *ctx)
 {
-	char pattern[PATH_MAX];
-	glob_t found;
-
-	(void)snprintf(pattern, sizeof(pattern), "%s/device%s", dir,
-		       multipath_is_path(dir) ? "/nvme*" : "{,/nvme*}");
-	if (glob(pattern, GLOB_BRACE, NULL, &found))
-		return;
-	for (size_t i = 0; i < found.gl_pathc; i++)
-		controller_visit(found.gl_pathv[i], fn, ctx);
-	globfree(&found);
+	PATH_EACH(controller, "%s/device%s", dir, multipath_is_path(dir) ? "/nvme*" : "{,/nvme*}")
+		controller_visit(controller, fn, ctx);
 }
 
 bool nvme_fails_fast(const char *fast_io_fail_tmo, const char *ctrl_loss_tmo)
@@ -75,18 +67,12 @@ static unsigned int longest_of(const char *dir, const char *pattern,
 			       unsigned int (*fn)(const char *dir))
 {
 	unsigned int longest_s = 0;
-	char path[PATH_MAX];
-	glob_t found;
 
-	(void)snprintf(path, sizeof(path), "%s/%s", dir, pattern);
-	if (glob(path, GLOB_BRACE, NULL, &found))
-		return 0;
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		unsigned int each_s = fn(found.gl_pathv[i]);
+	PATH_EACH(found, "%s/%s", dir, pattern) {
+		unsigned int each_s = fn(found);
 
 		longest_s = MAX(longest_s, each_s);
 	}
-	globfree(&found);
 	return longest_s;
 }
 

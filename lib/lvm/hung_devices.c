@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/lvm/hung_devices.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
@@ -105,19 +104,14 @@ void hung_device_clear(dev_t dev)
 
 static uint32_t entries_list(dev_t dev[COVERS_MAX])
 {
-	DIR *dir = opendir(HUNG_DIR);
-	const struct dirent *entry;
 	uint32_t count = 0;
 
-	if (!dir)
-		return 0;
-	while (count < COVERS_MAX && (entry = readdir(dir))) {
-		dev_t listed = cm_dev_parse(entry->d_name, NULL);
+	DIR_EACH(name, HUNG_DIR) {
+		dev_t listed = cm_dev_parse(name, NULL);
 
-		if (listed)
+		if (listed && count < COVERS_MAX)
 			dev[count++] = listed;
 	}
-	(void)closedir(dir);
 	return count;
 }
 

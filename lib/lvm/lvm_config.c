@@ -2,13 +2,12 @@
 #include "lib/lvm/lvm_config.h"
 
 #include <errno.h>
-#include <glob.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
 #include "base/args.h"
+#include "base/file.h"
 #include "base/hash.h"
 #include "lib/lvm/hosttags.h"
 #include "lib/lvm/lvm_cmd.h"
@@ -50,14 +49,8 @@ static uint64_t file_hash(const char *path)
 uint64_t lvm_config_hash(void)
 {
 	uint64_t sum = file_hash(lvm_plain_path());
-	char pattern[PATH_MAX];
-	glob_t files;
 
-	(void)snprintf(pattern, sizeof(pattern), "%s/{*.conf,devices/*}", hosttags_dir());
-	if (glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &files))
-		return sum;
-	for (char **path = files.gl_pathv; *path; path++)
-		sum += file_hash(*path);
-	globfree(&files);
+	PATH_EACH(path, "%s/{*.conf,devices/*}", hosttags_dir())
+		sum += file_hash(path);
 	return sum;
 }

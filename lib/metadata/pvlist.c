@@ -3,7 +3,6 @@
 #include "lib/metadata/pvlist.h"
 
 #include <dirent.h>
-#include <glob.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -11,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/device_filter.h"
 
@@ -44,23 +44,19 @@ static bool is_suspended(const char *name)
 /* @files_too: sysfs does not say what the file behind a device lies on; take it for the mirror. */
 static bool would_wait(const char *name, const char *dm_uuid, bool files_too, unsigned int level)
 {
-	char path[PATH_MAX], text[256];
-	struct dirent *entry;
-	bool is_it;
-	DIR *dir;
+	char text[256];
 
 	attr_read(name, "dm/uuid", text, sizeof(text));
-	is_it = (*text && !strcmp(text, dm_uuid)) || is_suspended(name) ||
-		(files_too && (!strncmp(name, "loop", 4) || !strncmp(name, "nbd", 3)));
+	if ((*text && !strcmp(text, dm_uuid)) || is_suspended(name) ||
+	    (files_too && (!strncmp(name, "loop", 4) || !strncmp(name, "nbd", 3))))
+		return true;
+	if (level == LEVELS_MAX)
+		return false;
 	attr_read(name, "partition", text, sizeof(text));
-	(void)snprintf(path, sizeof(path), SYSFS "%.255s/%sslaves", name, *text ? "../" : "");
-	dir = is_it || level == LEVELS_MAX ? NULL : opendir(path);
-	while (dir && !is_it && (entry = readdir(dir)))
-		is_it = *entry->d_name != '.' &&
-			would_wait(entry->d_name, dm_uuid, files_too, level + 1);
-	if (dir)
-		(void)closedir(dir);
-	return is_it;
+	DIR_EACH(slave, SYSFS "%.255s/%sslaves", name, *text ? "../" : "")
+		if (would_wait(slave, dm_uuid, files_too, level + 1))
+			return true;
+	return false;
 }
 
 bool pvlist_is_suspended(const char *path)
@@ -83,17 +79,14 @@ static bool is_sub_lv(const char *name)
 /* Then it is a PV, although udev may not have seen its label. */
 static bool is_below_lv(const char *name)
 {
-	char path[PATH_MAX], prefix[sizeof("LVM-")] = "";
-	struct dirent *entry;
-	DIR *dir;
+	char prefix[sizeof("LVM-")];
 
-	(void)snprintf(path, sizeof(path), SYSFS "%.255s/holders", name);
-	dir = opendir(path);
-	while (dir && strcmp(prefix, "LVM-") != 0 && (entry = readdir(dir)))
-		attr_read(entry->d_name, "dm/uuid", prefix, sizeof(prefix));
-	if (dir)
-		(void)closedir(dir);
-	return !strcmp(prefix, "LVM-");
+	DIR_EACH(holder, SYSFS "%.255s/holders", name) {
+		attr_read(holder, "dm/uuid", prefix, sizeof(prefix));
+		if (!strcmp(prefix, "LVM-"))
+			return true;
+	}
+	return false;
 }
 
 static bool holds(const char *list, const char *real)
@@ -154,13 +147,8 @@ static bool add_all(const char *dm_uuid, char *out, size_t size)
 
 static void add_labelled(const char *dm_uuid, char *out, size_t size)
 {
-	glob_t found;
-
-	if (glob(BY_LABEL, 0, NULL, &found))
-		return;
-	for (size_t i = 0; i < found.gl_pathc; i++)
-		add(found.gl_pathv[i], dm_uuid, out, out, size);
-	globfree(&found);
+	PATH_EACH(path, BY_LABEL)
+		add(path, dm_uuid, out, out, size);
 }
 
 /* lvm applies none of its filters to a list given with --devices. */

@@ -4,7 +4,6 @@
  * test connection would not do: the other kernel would take it for this node's DLM.
  */
 #include <arpa/inet.h>
-#include <glob.h>
 #include <limits.h>
 #include <netinet/tcp.h>
 #include <stdlib.h>
@@ -71,33 +70,27 @@ enum dlm_link dlm_link_state(const char *table, const char *address, uint32_t po
 /* Every recovery connects to all members of its lockspace. */
 static bool is_awaited(const char *nodeid)
 {
-	bool is_found = false;
 	char path[PATH_MAX];
-	glob_t all;
 
-	if (glob("/sys/kernel/dlm/*", 0, NULL, &all))
-		return false;
-	for (size_t i = 0; i < all.gl_pathc && !is_found; i++) {
+	PATH_EACH(lockspace, "/sys/kernel/dlm/*") {
 		(void)snprintf(path, sizeof(path), DLM_CLUSTER_DIR "/spaces/%s/nodes/%s",
-			       basename(all.gl_pathv[i]), nodeid);
-		is_found = dlm_is_recovering(all.gl_pathv[i]) && !access(path, F_OK);
+			       basename(lockspace), nodeid);
+		if (dlm_is_recovering(lockspace) && !access(path, F_OK))
+			return true;
 	}
-	globfree(&all);
-	return is_found;
+	return false;
 }
 
 void dlm_ports_look(struct reply *blocked)
 {
 	uint32_t port = (uint32_t)cm_sysfs_number(DLM_CLUSTER_DIR "/tcp_port");
 	char *table = NULL, line[80];
-	glob_t nodes;
 
 	/* SCTP has no such table. */
-	if (cm_sysfs_number(DLM_CLUSTER_DIR "/protocol") ||
-	    glob(DLM_CLUSTER_DIR "/comms/[0-9]*", 0, NULL, &nodes))
+	if (cm_sysfs_number(DLM_CLUSTER_DIR "/protocol"))
 		return;
-	for (size_t i = 0; i < nodes.gl_pathc; i++) {
-		const char *dir = nodes.gl_pathv[i], *address;
+	PATH_EACH(dir, DLM_CLUSTER_DIR "/comms/[0-9]*") {
+		const char *address;
 		enum dlm_link state;
 
 		if (cm_sysfs_number("%s/local", dir) ||
@@ -115,7 +108,6 @@ void dlm_ports_look(struct reply *blocked)
 		reply_add(blocked, "", "");
 	}
 	free(table);
-	globfree(&nodes);
 }
 
 void dlm_port_say(const struct finding_sink *sink, const char *node, uint32_t port)

@@ -2,7 +2,6 @@
 /* fence_devices.c - the fence devices of dlm.conf, and those that dlm_controld has loaded. */
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -216,22 +215,18 @@ static bool record_read(struct loaded *loaded, int64_t started_ns)
 static bool record_extend(struct loaded *loaded, const struct reply *devices)
 {
 	uint32_t before = loaded->count;
-	glob_t members;
 
-	if (glob(DLM_CLUSTER_DIR "/comms/[0-9]*", 0, NULL, &members))
-		return false;
-	for (size_t i = 0; i < members.gl_pathc && loaded->count < NODES_MAX; i++) {
-		uint64_t nodeid = strtoul(basename(members.gl_pathv[i]), NULL, 10);
+	PATH_EACH(member, DLM_CLUSTER_DIR "/comms/[0-9]*") {
+		uint64_t nodeid = strtoul(basename(member), NULL, 10);
 		uint32_t at = 0;
 
 		while (at < loaded->count && loaded->node[at].nodeid != nodeid)
 			at++;
-		if (at < loaded->count)
+		if (at < loaded->count || loaded->count >= NODES_MAX)
 			continue;
 		loaded->node[loaded->count].nodeid = nodeid;
 		loaded->node[loaded->count++].digest = node_digest(devices, nodeid);
 	}
-	globfree(&members);
 	return loaded->count != before;
 }
 

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* snapshots_read.c - get the snapshots from csnapd or its records, and from dm-snapshot. */
-#include <dirent.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/file.h"
+#include "base/sysfs.h"
 #include "lib/activate/local_store.h"
 #include "lib/report/report_int.h"
 #include "lib/report/snapshots.h"
@@ -58,36 +59,21 @@ static void local_collect(void *collector, struct local_store *store)
 static void record_collect(struct collector *collector, const char *dir, const char *id)
 {
 	struct csnapd_status status = { .server = 0 };
-	char *path = NULL, line[CTL_REQ_MAX] = "";
+	char line[CTL_REQ_MAX];
 	struct cm_errmsg err;
 	struct ctl_req req;
-	FILE *file;
 
-	if (asprintf(&path, "%s/%s", dir, id) < 0) {
-		collector->result = -ENOMEM;
-		return;
-	}
-	file = fopen(path, "re");
-	free(path);
-	if (!file)	/* it has just been detached */
-		return;
-	if (fgets(line, sizeof(line), file))
-		line[strcspn(line, "\n")] = '\0';
-	(void)fclose(file);
-	if (!ctl_req_parse(line, &req, &err) && !csnapd_store_decode(&req, &status.store, &err))
+	/* The file is gone if the store has just been detached. */
+	if (cm_sysfs_line(line, sizeof(line), "%s/%s", dir, id) &&
+	    !ctl_req_parse(line, &req, &err) && !csnapd_store_decode(&req, &status.store, &err))
 		collect(collector, &status);
 }
 
 static void records_collect(struct collector *collector, const char *path)
 {
-	DIR *dir = opendir(path);
-
-	if (!dir)
-		return;
-	for (const struct dirent *entry = readdir(dir); entry; entry = readdir(dir))
-		if (csnapd_id_is_valid(entry->d_name))
-			record_collect(collector, path, entry->d_name);
-	(void)closedir(dir);
+	DIR_EACH(id, "%s", path)
+		if (csnapd_id_is_valid(id))
+			record_collect(collector, path, id);
 }
 
 static int by_name(const void *a, const void *b)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/common/cmlvm_lock_holder.h"
 
-#include <glob.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
@@ -83,24 +82,19 @@ static bool gives_way(pid_t pid, const char *vg, const struct sample *sample)
 /* A command can have two VGs, and a test run has only their files. */
 static bool files_give_way(pid_t pid, const struct sample *sample)
 {
-	char pattern[32], target[PATH_MAX];
-	bool has_given = false;
-	glob_t fds;
+	char target[PATH_MAX];
 
-	(void)snprintf(pattern, sizeof(pattern), "/proc/%d/fd/*", pid);
-	if (glob(pattern, GLOB_NOSORT, NULL, &fds))
-		return false;
-	for (size_t i = 0; !has_given && i < fds.gl_pathc; i++) {
-		ssize_t len = readlink(fds.gl_pathv[i], target, sizeof(target) - 1);
+	PATH_EACH(fd, "/proc/%d/fd/*", pid) {
+		ssize_t len = readlink(fd, target, sizeof(target) - 1);
 		const char *name;
 
 		target[len > 0 ? len : 0] = '\0';
 		name = basename(target);
-		has_given = !strncmp(name, VG_FILE_PREFIX, strlen(VG_FILE_PREFIX)) &&
-			    gives_way(pid, name + strlen(VG_FILE_PREFIX), sample);
+		if (!strncmp(name, VG_FILE_PREFIX, strlen(VG_FILE_PREFIX)) &&
+		    gives_way(pid, name + strlen(VG_FILE_PREFIX), sample))
+			return true;
 	}
-	globfree(&fds);
-	return has_given;
+	return false;
 }
 
 void lock_holder_watch(pid_t command, const char *vg, int fd)

@@ -2,7 +2,6 @@
 #include "tools/common/cmlvm_lock_relay.h"
 
 #include <errno.h>
-#include <glob.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/paths.h"
 #include "lib/locking/lvmlockd.h"
@@ -91,12 +91,9 @@ static bool is_busy(char *reply)
 /* Only with a checkpoint can this node find a restored PV. */
 static bool has_checkpoint(void)
 {
-	glob_t found;
+	PATHS_AUTO found = paths_find(CHECKPOINT_FILE_PREFIX "*");
 
-	if (glob(CHECKPOINT_FILE_PREFIX "*", GLOB_NOSORT, NULL, &found))
-		return false;
-	globfree(&found);
-	return true;
+	return found.gl_pathc;
 }
 
 void lock_relay_mark_rollback(const char *vg, const char *check_arg)

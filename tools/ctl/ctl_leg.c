@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* ctl_leg.c - leg offline and leg online. Every mirror is checked before any is changed. */
 #include <errno.h>
-#include <glob.h>
 #include <limits.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/daemon/legs_ctl.h"
 #include "lib/device/pv_binding.h"
 #include "lib/lvm/hung_devices.h"
@@ -63,20 +63,14 @@ static bool sub_lv_select(struct selection *selection, const char *word)
 /* Through sysfs, because the PV may hang. */
 static void pv_select(struct selection *selection, dev_t pv)
 {
-	char pattern[64], device[24];
-	glob_t holders;
+	char device[24];
 
-	(void)snprintf(pattern, sizeof(pattern), "/sys/dev/block/%u:%u/holders/*", major(pv),
-		       minor(pv));
-	if (glob(pattern, 0, NULL, &holders))
-		return;
-	for (size_t i = 0; i < holders.gl_pathc; i++) {
-		report_sysfs_line(device, sizeof(device), "%s/dev", holders.gl_pathv[i]);
+	PATH_EACH(holder, "/sys/dev/block/%u:%u/holders/*", major(pv), minor(pv)) {
+		report_sysfs_line(device, sizeof(device), "%s/dev", holder);
 		if (!sub_lv_select(selection, device))
 			report_sysfs_line(selection->other_user, sizeof(selection->other_user),
-					  "%s/dm/name", holders.gl_pathv[i]);
+					  "%s/dm/name", holder);
 	}
-	globfree(&holders);
 }
 
 static bool is_named(const struct call *call, const struct inventory_mirror *mirror)

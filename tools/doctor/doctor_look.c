@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "base/dlm_recovery.h"
+#include "base/file.h"
 #include "base/startup_fencing.h"
 #include "lib/daemon/conf.h"
 #include "lib/daemon/pacemaker.h"
@@ -149,14 +150,9 @@ int look_machine(FILE *out)
 
 int look_lockspaces(FILE *out)
 {
-	glob_t all;
-
-	if (glob("/sys/kernel/dlm/*", 0, NULL, &all))
-		return 0;
-	for (size_t i = 0; i < all.gl_pathc; i++)
-		fprintf(out, "lockspace=%s\nis_running=%d\n\n", strrchr(all.gl_pathv[i], '/') + 1,
-			dlm_recovery_read(all.gl_pathv[i]) == DLM_RECOVERY_DONE);
-	globfree(&all);
+	PATH_EACH(dir, "/sys/kernel/dlm/*")
+		fprintf(out, "lockspace=%s\nis_running=%d\n\n", basename(dir),
+			dlm_recovery_read(dir) == DLM_RECOVERY_DONE);
 	return 0;
 }
 

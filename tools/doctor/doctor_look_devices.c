@@ -3,11 +3,10 @@
  * doctor_look_devices.c - the clustered mirrors of this kernel, and what lies on them.
  * None is opened, and no file system on one is entered.
  */
-#include <glob.h>
-#include <limits.h>
 #include <string.h>
 #include <sys/sysmacros.h>
 
+#include "base/file.h"
 #include "lib/device/mount_table.h"
 #include "lib/metadata/mir.h"
 #include "tools/doctor/doctor_facts.h"
@@ -35,13 +34,9 @@ static bool is_store(const char *dir)
 /* Is the device with the folder @dir in sysfs a clustered mirror, or on one within @depth? */
 static bool mirror_find(const char *dir, unsigned int depth, char name[NAME_BYTES])
 {
-	char pattern[PATH_MAX];
+	PATHS_AUTO below = paths_find("%s/slaves/dm-*", dir);
 	bool is_found = false;
-	glob_t below;
 
-	(void)snprintf(pattern, sizeof(pattern), "%s/slaves/dm-*", dir);
-	if (glob(pattern, 0, NULL, &below))
-		return false;
 	for (size_t i = 0; i < below.gl_pathc; i++)
 		if (is_store(below.gl_pathv[i]))
 			depth = 0;	/* a snapshot does not write to its origin */
@@ -50,22 +45,17 @@ static bool mirror_find(const char *dir, unsigned int depth, char name[NAME_BYTE
 			is_found = *look_text(name, NAME_BYTES, "%s/dm/name", dir);
 		else if (depth)
 			is_found = mirror_find(below.gl_pathv[i], depth - 1, name);
-	globfree(&below);
 	return is_found;
 }
 
 static void mirrors_print(FILE *out)
 {
 	char name[NAME_BYTES], flag[8];
-	glob_t all;
 
-	if (glob("/sys/block/dm-*", 0, NULL, &all))
-		return;
-	for (size_t i = 0; i < all.gl_pathc; i++)
-		if (mirror_find(all.gl_pathv[i], 0, name))
+	PATH_EACH(dir, "/sys/block/dm-*")
+		if (mirror_find(dir, 0, name))
 			fprintf(out, "mirror=%s\nis_suspended=%s\n\n", name,
-				look_text(flag, sizeof(flag), "%s/dm/suspended", all.gl_pathv[i]));
-	globfree(&all);
+				look_text(flag, sizeof(flag), "%s/dm/suspended", dir));
 }
 
 static void uses_print(FILE *out, const char *kind, const char *table)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/dev_number.h"
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/block_stack.h"
@@ -55,14 +55,9 @@ void look_nvme_controllers(const char *dir, FILE *out)
 
 static void namespaces_print(struct survey *survey)
 {
-	glob_t found;
-
-	if (glob("/sys/block/nvme*", 0, NULL, &found))
-		return;
-	for (size_t i = 0; i < found.gl_pathc; i++)
-		if (is_relevant(survey, found.gl_pathv[i]))
-			look_nvme_controllers(found.gl_pathv[i], survey->out);
-	globfree(&found);
+	PATH_EACH(dir, "/sys/block/nvme*")
+		if (is_relevant(survey, dir))
+			look_nvme_controllers(dir, survey->out);
 }
 
 /* multipathd or clvmd may have stopped the queueing only for an outage. */
@@ -76,23 +71,18 @@ static void map_note(void *fails_at_once, const struct multipath_map *map)
 
 static void disks_print(FILE *out)
 {
-	glob_t found;
-
-	if (glob("/sys/class/block/*", 0, NULL, &found))
-		return;
-	for (char **dir = found.gl_pathv; *dir; dir++) {
+	PATH_EACH(dir, "/sys/class/block/*") {
 		char number[24], uuid[8], *end;
 		bool fails_at_once = false;
 
-		(void)cm_sysfs_line(uuid, sizeof(uuid), "%s/dm/uuid", *dir);
+		(void)cm_sysfs_line(uuid, sizeof(uuid), "%s/dm/uuid", dir);
 		if (!strncmp(uuid, "LVM-", 4) ||
-		    !cm_sysfs_line(number, sizeof(number), "%s/dev", *dir))
+		    !cm_sysfs_line(number, sizeof(number), "%s/dev", dir))
 			continue;
 		multipath_each_at(cm_dev_parse(number, &end), map_note, &fails_at_once);
 		fprintf(out, "\ndisk=%s\ncommand_timeout=%u\nfails_at_once=%d\n", number,
-			command_timeout_s(*dir), fails_at_once);
+			command_timeout_s(dir), fails_at_once);
 	}
-	globfree(&found);
 }
 
 int look_queueing(FILE *out)

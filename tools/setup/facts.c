@@ -10,6 +10,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/daemon/o2cb_conf.h"
 #include "lib/daemon/pacemaker.h"
@@ -109,13 +110,8 @@ static void network_add(json_t *facts, const json_t *names)
 
 static void lockspaces_add(json_t *facts)
 {
-	glob_t found;
-
-	if (glob("/sys/kernel/dlm/*", 0, NULL, &found))
-		return;
-	for (char **path = found.gl_pathv; *path; path++)
-		doc_set_add(doc_child(facts, "lockspaces"), basename(*path));
-	globfree(&found);
+	PATH_EACH(path, "/sys/kernel/dlm/*")
+		doc_set_add(doc_child(facts, "lockspaces"), basename(path));
 }
 
 /* softdog is the one without hardware, and ipmi_watchdog has no entry in sysfs. */

@@ -2,7 +2,6 @@
 /* facts_luns.c - this node's block devices, and what they hold. */
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/dev_number.h"
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/array_id.h"
 #include "lib/device/block_stack.h"
@@ -36,14 +36,9 @@ static const char *attribute(const char *dir, const char *name)
 /* The first match of @pattern in @dir, or NULL. */
 static const char *first_match(const char *dir, const char *pattern)
 {
-	const char *path;
-	glob_t found;
+	PATHS_AUTO found = paths_find("%s/%s", dir, pattern);
 
-	if (glob(text_printf("%s/%s", dir, pattern), 0, NULL, &found))
-		return NULL;
-	path = text_printf("%s", found.gl_pathv[0]);
-	globfree(&found);
-	return path;
+	return found.gl_pathc ? text_printf("%s", found.gl_pathv[0]) : NULL;
 }
 
 static const char *number_of(const char *path)
@@ -158,18 +153,11 @@ json_t *facts_luns(const json_t *request, const json_t *pvs)
 {
 	struct device_filter *filter = device_filter_load();
 	json_auto_t *luns = json_object(), *wanted = json_object();
-	glob_t found;
 
-	if (!glob("/sys/class/block/*", 0, NULL, &found)) {
-		for (char **dir = found.gl_pathv; *dir; dir++)
-			lun_add(luns, *dir);
-		globfree(&found);
-	}
-	if (!glob("/dev/disk/by-id/*", 0, NULL, &found)) {
-		for (char **path = found.gl_pathv; *path; path++)
-			name_add(doc_get(luns, number_of(*path)), *path);
-		globfree(&found);
-	}
+	PATH_EACH(dir, "/sys/class/block/*")
+		lun_add(luns, dir);
+	PATH_EACH(path, "/dev/disk/by-id/*")
+		name_add(doc_get(luns, number_of(path)), path);
 	DOC_EACH(path, doc_get(request, "paths")) {
 		name_add(doc_get(luns, number_of(doc_string(path))), doc_string(path));
 		doc_set_add(wanted, number_of(doc_string(path)));

@@ -2,7 +2,6 @@
 /* record.c - one small file per mirror on a tmpfs. */
 #include "daemons/clvmd/common/record.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -326,14 +325,9 @@ uint32_t record_force_get(const char *dm_uuid)
 
 void record_each_uuid(void (*fn)(void *ctx, const char *dm_uuid), void *ctx)
 {
-	DIR *dir = opendir(RECORD_DIR);
-	struct dirent *entry;
-
-	while (dir && (entry = readdir(dir)))
-		if (cvw_dm_uuid_is_valid(entry->d_name))
-			fn(ctx, entry->d_name);
-	if (dir)
-		(void)closedir(dir);
+	DIR_EACH(name, RECORD_DIR)
+		if (cvw_dm_uuid_is_valid(name))
+			fn(ctx, name);
 }
 
 struct record_visitor {

@@ -9,21 +9,17 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/file.h"
+
 #define DLM_SYSFS	"/sys/kernel/dlm/"
 #define DLM_CONFIGFS	"/sys/kernel/config/dlm/cluster/spaces/"
 #define PREFIX		"lvm_"
 
 void vg_lockspace_each(void (*fn)(void *ctx, const char *vg), void *ctx)
 {
-	DIR *dir = opendir(DLM_SYSFS);
-
-	if (!dir)
-		return;
-	for (const struct dirent *entry; (entry = readdir(dir));)
-		if (!strncmp(entry->d_name, PREFIX, strlen(PREFIX)) &&
-		    strcmp(entry->d_name, PREFIX "global") != 0)
-			fn(ctx, entry->d_name + strlen(PREFIX));
-	(void)closedir(dir);
+	DIR_EACH(name, DLM_SYSFS)
+		if (!strncmp(name, PREFIX, strlen(PREFIX)) && strcmp(name, PREFIX "global") != 0)
+			fn(ctx, name + strlen(PREFIX));
 }
 
 uint64_t vg_lockspace_instance(const char *vg)

@@ -2,7 +2,6 @@
 /* snapshot_stack.c - see snapshot_stack.h. */
 #include "daemons/clvmd/kinds/snapshot_stack.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -14,6 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "daemons/clvmd/kinds/snapshot_driver.h"
 #include "daemons/clvmd/kinds/snapshot_limits.h"
 #include "daemons/clvmd/kinds/snapshot_store.h"
@@ -93,16 +93,10 @@ const struct mir_snapshot *stack_merging(const struct mir *mir)
 
 void stack_list(const char *origin, struct snapshot_list *list)
 {
-	DIR *dir = opendir(record_path(origin, DIRECTORY).text);
-	const struct dirent *entry;
-
 	list->count = 0;
-	if (!dir)
-		return;
-	while ((entry = readdir(dir)) && list->count < MIR_SNAPSHOTS_MAX)
-		if (cvw_dm_uuid_is_valid(entry->d_name))
-			memcpy(list->dm_uuid[list->count++], entry->d_name, CVW_DM_UUID_BYTES);
-	(void)closedir(dir);
+	DIR_EACH(name, "%s", record_path(origin, DIRECTORY).text)
+		if (list->count < MIR_SNAPSHOTS_MAX && cvw_dm_uuid_is_valid(name))
+			memcpy(list->dm_uuid[list->count++], name, CVW_DM_UUID_BYTES);
 }
 
 /* ---- down ---- */

@@ -6,13 +6,13 @@
  * knows what is its own to give back, each has a mark, a file in RECORD_DIR, as long as it is asked
  * for or held.
  */
-#include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/hash.h"
 #include "daemons/clvmd/loop/host.h"
 #include "lib/daemon/lg.h"
@@ -60,22 +60,18 @@ void lock_drop(struct host *h, const char *name)
 /* Returns how many there are; @each may be NULL. */
 static uint32_t marks_each(struct host *h, void (*each)(struct host *h, const char *name))
 {
-	DIR *dir = opendir(RECORD_DIR);
 	char name[HOST_LOCK_BYTES];
-	struct dirent *entry;
 	uint32_t n = 0;
 
-	while (dir && (entry = readdir(dir))) {
-		if (strncmp(entry->d_name, MARK_PREFIX, strlen(MARK_PREFIX)) ||
-		    strlen(entry->d_name) != strlen(MARK_PREFIX) + 16)
+	DIR_EACH(file, RECORD_DIR) {
+		if (strncmp(file, MARK_PREFIX, strlen(MARK_PREFIX)) ||
+		    strlen(file) != strlen(MARK_PREFIX) + 16)
 			continue;
-		(void)snprintf(name, sizeof(name), "op:%.16s", entry->d_name + strlen(MARK_PREFIX));
+		(void)snprintf(name, sizeof(name), "op:%.16s", file + strlen(MARK_PREFIX));
 		n++;
 		if (each)
 			each(h, name);
 	}
-	if (dir)
-		(void)closedir(dir);
 	return n;
 }
 

@@ -3,11 +3,12 @@
 #include "daemons/clvmd/metadata/metadata_peers.h"
 
 #include <errno.h>
-#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/file.h"
+#include "base/sysfs.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/metadata/metadata_fork.h"
 #include "daemons/clvmd/worker/marks.h"
@@ -36,24 +37,16 @@ static void list_print(const struct metadata_view *view, char list[LIST_BYTES])
 static bool has_active_lv(const char *vg_uuid)
 {
 	char dm_uuid[CVW_DM_UUID_BYTES], uuid[MIR_UUID_BYTES];
-	bool is_found = false;
-	glob_t paths;
 
-	if (glob("/sys/block/dm-*/dm/uuid", GLOB_NOSORT, NULL, &paths))
-		return false;
-	for (size_t i = 0; i < paths.gl_pathc && !is_found; i++) {
-		FILE *file = fopen(paths.gl_pathv[i], "re");
-
-		if (!file)
+	PATH_EACH(path, "/sys/block/dm-*/dm/uuid") {
+		if (!cm_sysfs_line(dm_uuid, sizeof(dm_uuid), "%s", path) ||
+		    !cvw_dm_uuid_is_valid(dm_uuid))
 			continue;
-		if (fgets(dm_uuid, sizeof(dm_uuid), file) && cvw_dm_uuid_is_valid(dm_uuid)) {
-			record_vg_uuid(dm_uuid, uuid);
-			is_found = !strcmp(uuid, vg_uuid);
-		}
-		(void)fclose(file);
+		record_vg_uuid(dm_uuid, uuid);
+		if (!strcmp(uuid, vg_uuid))
+			return true;
 	}
-	globfree(&paths);
-	return is_found;
+	return false;
 }
 
 static bool is_uuid(const char *text)

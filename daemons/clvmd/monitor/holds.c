@@ -7,7 +7,6 @@
  */
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -54,7 +53,7 @@ void observe_guards(struct observer *observer)
 	struct observation seen = { .model = model };
 	struct model_vg *vg;
 	struct model_pv *pv;
-	glob_t files;
+	PATHS_AUTO files = {};
 
 	/* Writers wait from the commit that drops a leg, and that wakes the monitor. */
 	if (!observer->is_tick && !model->hung_pvs)
@@ -65,10 +64,9 @@ void observe_guards(struct observer *observer)
 	model->guards_ms = observer->now_ms;
 	model->are_holds_due = false;
 	guard_status_each(status_note, &seen);
-	if (!observer->is_tick || glob(PV_HOLDS_DIR "/*", 0, NULL, &files))
-		return;
+	if (observer->is_tick)
+		files = paths_find(PV_HOLDS_DIR "/*");
 	model->are_holds_due |= files.gl_pathc > seen.needed_holds;
-	globfree(&files);
 }
 
 /* ---- in jobs ---- */
@@ -135,8 +133,8 @@ int job_holds(struct job_run *run)
 	struct cm_errmsg err = { "" };
 	const struct model_vg *vg;
 	const struct model_pv *pv;
+	PATHS_AUTO files = {};
 	int result = 0;
-	glob_t files;
 
 	/* The job of an earlier monitor may still run. Held until the process ends. */
 	if (file_lock_wait(CM_RUN_DIR "/holds.lock", O_RDWR | O_CREAT, 1000) < 0)
@@ -145,11 +143,9 @@ int job_holds(struct job_run *run)
 		dm_list_iterate_items(pv, &vg->pvs)
 			if (pv->guard.wants_hold)
 				result = hold_take(pv, &err) ?: result;
-	if (!glob(PV_HOLDS_DIR "/*", 0, NULL, &files)) {
-		for (char **path = files.gl_pathv; *path; path++)
-			result = hold_release(&files, *path, &err) ?: result;
-		globfree(&files);
-	}
+	files = paths_find(PV_HOLDS_DIR "/*");
+	for (size_t i = 0; i < files.gl_pathc; i++)
+		result = hold_release(&files, files.gl_pathv[i], &err) ?: result;
 	if (result)
 		cm_err_set(&run->note, "cannot update the holds of hung PVs: %s", err.text);
 	return result;

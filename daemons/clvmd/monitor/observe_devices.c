@@ -249,18 +249,15 @@ static struct model_map *map_read(struct model *model, const char *name, bool is
 	return map;
 }
 
-static void failing_map_read(void *model, const char *name)
+static void failing_maps_read(struct model *model)
 {
 	char path[sizeof(NO_PATH_DIR) + NAME_MAX + 1];
 
-	(void)snprintf(path, sizeof(path), NO_PATH_DIR "/%s", name);
-	if (!map_read(model, name, true))
-		(void)unlink(path);
-}
-
-static void failing_maps_read(struct model *model)
-{
-	file_each(NO_PATH_DIR, failing_map_read, model);
+	DIR_EACH(name, NO_PATH_DIR) {
+		(void)snprintf(path, sizeof(path), NO_PATH_DIR "/%s", name);
+		if (!map_read(model, name, true))
+			(void)unlink(path);
+	}
 	(void)rmdir(NO_PATH_DIR);
 }
 

@@ -7,7 +7,6 @@
  */
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "daemons/clvmd/monitor/purge.h"
 #include "lib/activate/former_mirror.h"
 #include "lib/activate/pv_sectors.h"
@@ -138,21 +138,17 @@ static bool record_files_remove(const struct found *file)
 {
 	char dm_uuid[CVW_DM_UUID_BYTES];
 	struct record record;
-	glob_t files;
-	bool is_down;
 	int fd;
 
 	(void)snprintf(dm_uuid, sizeof(dm_uuid), "LVM-%.64s", file->key);
 	fd = record_lock(dm_uuid, 0);
 	if (fd < 0)
 		return false;
-	is_down = record_read(dm_uuid, &record) || record.phase == RECORD_DOWN;
-	if (is_down && !glob(record_path(dm_uuid, "*").text, 0, NULL, &files)) {
-		for (char **path = files.gl_pathv; *path; path++)
-			if (strcmp(*path, record_path(dm_uuid, ".lock").text) != 0)
-				(void)unlink(*path);
+	if (record_read(dm_uuid, &record) || record.phase == RECORD_DOWN) {
+		PATH_EACH(path, "%s", record_path(dm_uuid, "*").text)
+			if (strcmp(path, record_path(dm_uuid, ".lock").text) != 0)
+				(void)unlink(path);
 		(void)unlink(record_path(dm_uuid, ".lock").text);
-		globfree(&files);
 	}
 	(void)close(fd);
 	return true;
@@ -252,22 +248,18 @@ static void kind_purge(struct purge *purge, const struct kind *kind)
 	size_t head = strcspn(kind->pattern, "*"), tail = strlen(kind->pattern + head + 1);
 	char key[NAME_MAX + 1];
 	struct stat st;
-	glob_t files;
 
-	if (glob(kind->pattern, GLOB_NOSORT, NULL, &files))
-		return;
-	for (char **path = files.gl_pathv; *path; path++) {
-		struct found file = { *path, key, 0 };
+	PATH_EACH(path, "%s", kind->pattern) {
+		struct found file = { path, key, 0 };
 
-		if (lstat(*path, &st))
+		if (lstat(path, &st))
 			continue;
 		file.written_s = st.st_mtime;
-		(void)snprintf(key, sizeof(key), "%.*s", (int)(strlen(*path) - head - tail),
-			       *path + head);
+		(void)snprintf(key, sizeof(key), "%.*s", (int)(strlen(path) - head - tail),
+			       path + head);
 		if (kind->has_ended(purge, &file) && !purge_is_young(purge, file.written_s))
 			purge->is_deferred |= !kind->remove(&file);
 	}
-	globfree(&files);
 }
 
 void purge_files(struct purge *purge)

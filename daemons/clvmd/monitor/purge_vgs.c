@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* purge_vgs.c - which VGs, PVs and LVs exist, or may return. See purge.h. */
 #include <errno.h>
-#include <glob.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "daemons/clvmd/monitor/purge.h"
 #include "daemons/clvmd/survey/shared_vgs.h"
 #include "lib/device/pv_binding.h"
@@ -154,17 +154,12 @@ static void listed_vgs_add(struct purge *purge, json_t *vgs)
 
 static void removed_vgs_add(struct purge *purge)
 {
-	glob_t files;
-
-	if (glob(REMOVED_FILE_PREFIX "*", GLOB_NOSORT, NULL, &files))
-		return;
-	for (char **path = files.gl_pathv; *path; path++) {
-		const char *vg_uuid = *path + strlen(REMOVED_FILE_PREFIX);
+	PATH_EACH(path, REMOVED_FILE_PREFIX "*") {
+		const char *vg_uuid = path + strlen(REMOVED_FILE_PREFIX);
 
 		if (!purge_vg_standing(purge, vg_uuid))
 			standing_set(purge, vg_uuid, VG_REMOVED);
 	}
-	globfree(&files);
 }
 
 int purge_vgs_read(struct purge *purge)

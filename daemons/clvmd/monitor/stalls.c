@@ -5,7 +5,6 @@
  * that hangs, and it works with any mirror target and log.
  */
 #include <errno.h>
-#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +12,7 @@
 
 #include "base/capacity.h"
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/monitor/jobs.h"
 #include "daemons/clvmd/monitor/observe.h"
@@ -169,25 +169,11 @@ struct search {
 	char sub_lvs[ALARM_TEXT_BYTES - 64];	/* of the mirror at hand, those that hang */
 };
 
-static void devices_each(const char *pattern, void (*fn)(struct search *, const char *device),
-			 struct search *search)
-{
-	glob_t found;
-
-	if (glob(pattern, 0, NULL, &found))
-		return;
-	for (size_t i = 0; i < found.gl_pathc; i++)
-		fn(search, strrchr(found.gl_pathv[i], '/') + 1);
-	globfree(&found);
-}
-
 static void slaves_each(const char *device, void (*fn)(struct search *, const char *device),
 			struct search *search)
 {
-	char pattern[128];
-
-	(void)snprintf(pattern, sizeof(pattern), "/sys/class/block/%.32s/slaves/*", device);
-	devices_each(pattern, fn, search);
+	PATH_EACH(path, "/sys/class/block/%.32s/slaves/*", device)
+		fn(search, basename(path));
 }
 
 static bool is_hung(const char *name)
@@ -339,7 +325,8 @@ static void mirrors_check(struct search *search)
 		has_hung |= busy[i].is_hung;
 	if (!has_hung)
 		return;
-	devices_each("/sys/class/block/dm-*", log_find, search);
+	PATH_EACH(path, "/sys/class/block/dm-*")
+		log_find(search, basename(path));
 	dm_list_iterate_items(lv, &search->model->lvs)
 		mirror_check(search, lv);
 }

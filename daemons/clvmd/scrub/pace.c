@@ -2,7 +2,6 @@
 #include "daemons/clvmd/scrub/pace.h"
 
 #include <fcntl.h>
-#include <glob.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <poll.h>
@@ -14,6 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "lib/daemon/scrub_cluster.h"
 #include "lib/device/io_counts.h"
@@ -37,17 +37,11 @@ static uint64_t now_us(void)
 /* Scrubs read the PVs, so they do not count. */
 static void vg_ios_add(void *ios, const char *vg)
 {
-	char pattern[PATH_MAX];
 	struct stat st;
-	glob_t lvs;
 
-	(void)snprintf(pattern, sizeof(pattern), "/dev/%s/*", vg);
-	if (glob(pattern, GLOB_NOSORT, NULL, &lvs))
-		return;
-	for (size_t i = 0; i < lvs.gl_pathc; i++)
-		if (!stat(lvs.gl_pathv[i], &st) && S_ISBLK(st.st_mode))
+	PATH_EACH(lv, "/dev/%s/*", vg)
+		if (!stat(lv, &st) && S_ISBLK(st.st_mode))
 			*(uint64_t *)ios += io_counts_read(st.st_rdev).reads_and_writes;
-	globfree(&lvs);
 }
 
 static void mirror_ios_add(void *ios, const struct record *record)

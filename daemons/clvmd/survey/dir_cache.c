@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* dir_cache.c - reads one file in place of one for each mirror. */
-#include <dirent.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
 
+#include "base/file.h"
 #include "daemons/clvmd/survey/survey.h"
 
 #define SETTLE_S 2	/* a second change within the clock's resolution keeps the time stamp */
@@ -12,14 +12,10 @@
 static json_t *dir_load(const char *path, json_t *(*load)(const char *dm_uuid))
 {
 	json_t *files = json_object();
-	DIR *dir = opendir(path);
 
-	if (!dir)
-		return files;
-	for (const struct dirent *entry; (entry = readdir(dir));)
-		if (cvw_dm_uuid_is_valid(entry->d_name))
-			(void)json_object_set_new(files, entry->d_name, load(entry->d_name));
-	(void)closedir(dir);
+	DIR_EACH(name, "%s", path)
+		if (cvw_dm_uuid_is_valid(name))
+			(void)json_object_set_new(files, name, load(name));
 	return files;
 }
 

@@ -3,13 +3,13 @@
  * survey_setup.c - the report's "setup": fencing, votes, the module, units, ports and the settings
  * that all nodes should share.
  */
-#include <glob.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/hash.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
@@ -100,17 +100,13 @@ void survey_setup_cluster(json_t *answer, const struct nodelist *list,
 
 static bool is_enabled(const char *unit)
 {
+	PATHS_AUTO links = paths_find("/{etc,lib}/systemd/system/*.{wants,requires}/%s", unit);
 	char path[PATH_MAX], target[sizeof("/dev/null")] = "";
-	glob_t links;
 
 	(void)snprintf(path, sizeof(path), "/etc/systemd/system/%s", unit);
 	if (readlink(path, target, sizeof(target) - 1) > 0 && !strcmp(target, "/dev/null"))
 		return false;
-	(void)snprintf(path, sizeof(path), "/{etc,lib}/systemd/system/*.{wants,requires}/%s", unit);
-	if (glob(path, GLOB_BRACE | GLOB_NOSORT, NULL, &links))
-		return false;
-	globfree(&links);
-	return true;
+	return links.gl_pathc;
 }
 
 /* Pacemaker may be what starts the daemons. */
@@ -151,12 +147,12 @@ static bool is_built(const char *kernel)
 static void dkms_judge(json_t *answer)
 {
 	const char *newest = "", *lacking = NULL;
-	glob_t kernels = { .gl_pathc = 0 };
+	PATHS_AUTO kernels = {};
 	struct utsname running;
 
 	if (access(DKMS_DIR, F_OK) || uname(&running))
 		return;
-	(void)glob(KERNEL_PREFIX "*", 0, NULL, &kernels);
+	kernels = paths_find(KERNEL_PREFIX "*");
 	for (size_t i = 0; i < kernels.gl_pathc; i++)
 		if (strverscmp(kernels.gl_pathv[i] + strlen(KERNEL_PREFIX), newest) > 0)
 			newest = kernels.gl_pathv[i] + strlen(KERNEL_PREFIX);
@@ -170,7 +166,6 @@ static void dkms_judge(json_t *answer)
 			       "see dkms status; to do without the module, set client = "
 			       "\"connector\" in cmirror.conf",
 			       "DKMS has not built the kernel module for Linux %s", lacking);
-	globfree(&kernels);
 }
 
 static void own_settings_add(json_t *answer)

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* survey_storage.c - the VGs, PVs and LVs, from the files of inventory.h. */
-#include <dirent.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
@@ -155,16 +155,11 @@ static void short_pvs_add(json_t *doc, const json_t *inventory)
 static void active_plain_add(json_t *vg)
 {
 	json_auto_t *links = json_object();
-	char path[PATH_MAX];
-	DIR *dir;
 
-	(void)snprintf(path, sizeof(path), "/dev/%s", doc_text(vg, "name"));
-	dir = doc_get(vg, "plain") ? opendir(path) : NULL;
-	if (!dir)
+	if (!doc_get(vg, "plain"))
 		return;
-	for (const struct dirent *entry; (entry = readdir(dir));)
-		doc_set_add(links, entry->d_name);
-	(void)closedir(dir);
+	DIR_EACH(name, "/dev/%s", doc_text(vg, "name"))
+		doc_set_add(links, name);
 	DOC_EACH(group, doc_get(vg, "plain"))
 		DOC_EACH(name, doc_get(group, "names"))
 			if (doc_get(links, doc_string(name)))

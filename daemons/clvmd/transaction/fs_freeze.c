@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <linux/fs.h>
 #include <poll.h>
 #include <stdio.h>
@@ -18,6 +17,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/process.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/common/record.h"
@@ -74,15 +74,11 @@ static struct path gfs2_dir(dev_t dev)
 {
 	struct path dir = { "" };
 	char wanted[32], id[32];
-	glob_t mounted;
 
-	if (glob("/sys/fs/gfs2/*", GLOB_NOSORT, NULL, &mounted))
-		return dir;
 	(void)snprintf(wanted, sizeof(wanted), "%u:%u", major(dev), minor(dev));
-	for (char **each = mounted.gl_pathv; *each; each++)
-		if (cm_sysfs_line(id, sizeof(id), "%s/id", *each) && !strcmp(id, wanted))
-			(void)snprintf(dir.text, sizeof(dir.text), "%s", *each);
-	globfree(&mounted);
+	PATH_EACH(mounted, "/sys/fs/gfs2/*")
+		if (cm_sysfs_line(id, sizeof(id), "%s/id", mounted) && !strcmp(id, wanted))
+			(void)snprintf(dir.text, sizeof(dir.text), "%s", mounted);
 	return dir;
 }
 
@@ -398,12 +394,8 @@ bool fs_is_frozen(const char *dm_uuid)
 
 void fs_thaw_abandoned(void)
 {
-	glob_t markers;
-
-	if (glob(RECORD_DIR "/*" SUFFIX, GLOB_NOSORT, NULL, &markers))
-		return;
-	for (size_t i = 0; i < markers.gl_pathc; i++) {
-		char *dm_uuid = markers.gl_pathv[i] + sizeof(RECORD_DIR);
+	PATH_EACH(marker, RECORD_DIR "/*" SUFFIX) {
+		char *dm_uuid = marker + sizeof(RECORD_DIR);
 		int fd;
 
 		dm_uuid[strlen(dm_uuid) - strlen(SUFFIX)] = '\0';
@@ -413,5 +405,4 @@ void fs_thaw_abandoned(void)
 		fs_thaw(dm_uuid);
 		(void)close(fd);
 	}
-	globfree(&markers);
 }

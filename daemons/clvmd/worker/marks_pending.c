@@ -158,7 +158,8 @@ void marks_notice_commit(const char *vg, const char *vg_uuid, const char *text)
 
 void marks_each_pending(void (*fn)(void *ctx, const char *vg), void *ctx)
 {
-	file_each(PENDING_DIR, fn, ctx);
+	DIR_EACH(vg, PENDING_DIR)
+		fn(ctx, vg);
 }
 
 static int update_run(const char *vg, const char *option, int timeout_s, bool *is_clean,
