@@ -78,6 +78,18 @@ char *file_text(const char *path)
 	return text;
 }
 
+ssize_t file_head(const char *path, void *data, size_t bytes)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	ssize_t got = fd < 0 ? -1 : read(fd, data, bytes);
+
+	if (got < 0)
+		got = -errno;
+	if (fd >= 0)
+		(void)close(fd);
+	return got;
+}
+
 bool file_system_is_full(const char *dir)
 {
 	static const char block[4096];

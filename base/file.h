@@ -6,6 +6,7 @@
 #include <dirent.h>
 #include <glob.h>
 #include <stddef.h>
+#include <sys/types.h>
 
 #include "base/assert.h"
 
@@ -23,6 +24,8 @@ int file_printf(const char *dir, const char *name, enum file_sync sync, const ch
 
 /* The text up to any NUL; free() it. NULL with errno if the file is unreadable or empty. */
 char *file_text(const char *path);
+/* Reads up to @bytes from the start of a file, at once. Returns how many, or a negative errno. */
+ssize_t file_head(const char *path, void *data, size_t bytes);
 
 /* Is there no room for a file in @dir? Free blocks do not tell: a file system keeps some back. */
 bool file_system_is_full(const char *dir);

@@ -1,26 +1,21 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "base/sysfs.h"
 
-#include <fcntl.h>
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
+
+#include "base/file.h"
 
 static CM_PRINTF(3, 0) void line_read(char *text, size_t size, const char *fmt, va_list args)
 {
 	char path[PATH_MAX];
-	ssize_t len = 0;
-	int fd;
+	ssize_t len;
 
 	(void)vsnprintf(path, sizeof(path), fmt, args);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd >= 0) {
-		len = read(fd, text, size - 1);
-		(void)close(fd);
-	}
+	len = file_head(path, text, size - 1);
 	text[len > 0 ? len : 0] = '\0';
 	text[strcspn(text, "\n")] = '\0';
 }

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "base/file.h"
 #include "base/hash.h"
 #include "lib/daemon/conf.h"
 #include "lib/daemon/paths.h"
@@ -10,15 +11,12 @@
 void about_make(const char *conf_path, const char *machine_id_path, char about[CVW_TEXT_BYTES])
 {
 	char id[32], machine[32] = "", words[CONF_WORDS_BYTES] = "";
-	FILE *file = fopen(machine_id_path, "re");
 	struct cm_errmsg ignored;	/* cmirrord says it */
 	struct conf conf;
 
-	if (file && fread(id, sizeof(id), 1, file) == 1)
+	if (file_head(machine_id_path, id, sizeof(id)) == sizeof(id))
 		(void)snprintf(machine, sizeof(machine), " machine=%016llx",
 			       (unsigned long long)cm_hash64(0, id, sizeof(id)));
-	if (file)
-		(void)fclose(file);
 	conf_defaults(&conf);
 	if (!conf_read(conf_path, &conf, &ignored))
 		conf_words(&conf, words);

@@ -5,8 +5,6 @@
  * Only cmirrord's group has every node that runs a shared LV, so cmirrord decides. It names the
  * ring in a file, which the other daemons and its own successor read. Ring numbers only grow.
  */
-#include <fcntl.h>
-#include <unistd.h>
 
 #include "base/file.h"
 #include "lib/cluster/clu_corosync.h"
@@ -16,13 +14,10 @@
 
 static bool is_published(uint64_t ring)
 {
-	int fd = open(CM_RUN_DIR "/" RING_FILE, O_RDONLY | O_CLOEXEC);
-	uint64_t published = 0;
-	bool is_read = fd >= 0 && read(fd, &published, sizeof(published)) == sizeof(published);
+	uint64_t published;
 
-	if (fd >= 0)
-		(void)close(fd);
-	return is_read && published == ring;
+	return file_head(CM_RUN_DIR "/" RING_FILE, &published, sizeof(published)) ==
+	       sizeof(published) && published == ring;
 }
 
 /* From the end, because a node that is accounted for leaves the list. */

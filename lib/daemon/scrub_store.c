@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/sysfs.h"
 #include "lib/daemon/file_lock.h"
 
 #define LOCK_WAIT_MS	30000
@@ -24,17 +25,10 @@ int scrub_lock(const char *path)
 
 struct scrub_record scrub_store_read(const char *dm_uuid)
 {
-	char path[PATH_MAX], text[SCRUB_TEXT_BYTES + 1] = "";
+	char text[SCRUB_TEXT_BYTES + 1];
 	struct scrub_record record;
-	int fd;
 
-	(void)snprintf(path, sizeof(path), SCRUB_RECORD_DIR "/%s", dm_uuid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd >= 0) {
-		(void)!read(fd, text, sizeof(text) - 1);
-		(void)close(fd);
-	}
-	text[strcspn(text, "\n")] = '\0';
+	(void)cm_sysfs_line(text, sizeof(text), SCRUB_RECORD_DIR "/%s", dm_uuid);
 	return scrub_record_decode(text, &record) ? (struct scrub_record){ 0 } : record;
 }
 

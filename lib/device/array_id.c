@@ -2,7 +2,6 @@
 #include "lib/device/array_id.h"
 
 #include <ctype.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,7 +9,6 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/utsname.h>
-#include <unistd.h>
 
 #include "base/file.h"
 #include "base/sysfs.h"
@@ -76,14 +74,9 @@ static void designator_add(struct array_ids *ids, const char *kind, const uint8_
 /* The kernel has cached the page, so no command goes to the array. */
 static void designators_add(struct array_ids *ids, const char *kind, const char *path)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
 	uint8_t page[4096];
-	ssize_t bytes;
+	ssize_t bytes = file_head(path, page, sizeof(page));
 
-	if (fd < 0)
-		return;
-	bytes = read(fd, page, sizeof(page));
-	(void)close(fd);
 	for (ssize_t at = VPD_HEAD_BYTES;
 	     at + VPD_HEAD_BYTES <= bytes && at + VPD_HEAD_BYTES + page[at + 3] <= bytes;
 	     at += VPD_HEAD_BYTES + page[at + 3])

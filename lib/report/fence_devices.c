@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* fence_devices.c - the fence devices of dlm.conf, and those that dlm_controld has loaded. */
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -197,13 +196,10 @@ static int64_t nanoseconds(struct timespec time)
 /* Returns false if there is no record for the daemon that has started at @started_ns. */
 static bool record_read(struct loaded *loaded, int64_t started_ns)
 {
-	int fd = open(CM_RUN_DIR "/" RECORD_FILE, O_RDONLY | O_CLOEXEC);
-	bool is_read = fd >= 0 && read(fd, loaded, sizeof(*loaded)) == sizeof(*loaded);
 	struct stat conf;
 
-	if (fd >= 0)
-		(void)close(fd);
-	if (is_read && loaded->started_ns == started_ns && loaded->count <= NODES_MAX)
+	if (file_head(CM_RUN_DIR "/" RECORD_FILE, loaded, sizeof(*loaded)) == sizeof(*loaded) &&
+	    loaded->started_ns == started_ns && loaded->count <= NODES_MAX)
 		return true;
 	*loaded = (struct loaded){ .started_ns = started_ns };
 	loaded->is_unverified = !stat(DLM_CONF_FILE, &conf) &&

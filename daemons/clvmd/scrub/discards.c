@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/io_counts.h"
 
@@ -103,14 +104,10 @@ int discards_watch(const char *dm_uuid, dev_t dev, bool is_at_risk)
 {
 	struct sample before = { 0 }, now = { .is_at_risk = is_at_risk };
 	char path[PATH_MAX];
-	int fd, r = 0;
+	int r = 0;
 
 	(void)snprintf(path, sizeof(path), SAMPLE_DIR "/%s", dm_uuid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd >= 0) {
-		(void)!read(fd, &before, sizeof(before));
-		(void)close(fd);
-	}
+	(void)file_head(path, &before, sizeof(before));
 	if (now.is_at_risk == before.is_at_risk)
 		return 0;
 	now.discards = io_counts_read(dev).discards;

@@ -192,14 +192,12 @@ static void own_settings_add(json_t *answer)
 /* 32 bits tell two keys apart, and are too few to help in guessing one. */
 static void authkey_add(json_t *settings, const char *path)
 {
-	FILE *file = fopen(path, "re");
 	char key[AUTHKEY_BYTES];
-	size_t bytes = file ? fread(key, 1, sizeof(key), file) : 0;
+	ssize_t bytes = file_head(path, key, sizeof(key));
 
-	if (file)
-		(void)fclose(file);
-	if (bytes)
-		doc_printf(settings, "authkey", "hash %08x", (uint32_t)cm_hash64(0, key, bytes));
+	if (bytes > 0)
+		doc_printf(settings, "authkey", "hash %08x",
+			   (uint32_t)cm_hash64(0, key, (size_t)bytes));
 	else
 		doc_set_text(settings, "authkey", "missing");
 	explicit_bzero(key, sizeof(key));

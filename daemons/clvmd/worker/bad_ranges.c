@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/daemon/paths.h"
 #include "lib/mirror/extent_map.h"
 
@@ -44,14 +45,10 @@ int bad_ranges_put(const struct mir *mir, const struct bad_ranges *ranges, struc
 
 struct bad_ranges bad_ranges_take(const struct mir *mir)
 {
-	int fd = open(PATH, O_RDONLY | O_CLOEXEC);
 	struct file file;
-	bool is_valid = fd >= 0 && read(fd, &file, sizeof(file)) == sizeof(file) &&
-			file.legs_hash == mir_legs_hash(mir) &&
-			file.extents_hash == extent_map_hash(mir);
 
-	(void)close(fd);
-	if (!is_valid)
+	if (file_head(PATH, &file, sizeof(file)) != sizeof(file) ||
+	    file.legs_hash != mir_legs_hash(mir) || file.extents_hash != extent_map_hash(mir))
 		return (struct bad_ranges){ .count = 0 };
 	bad_ranges_drop();
 	return file.ranges;
