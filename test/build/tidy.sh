@@ -19,6 +19,8 @@ daemons		lib/{store,core}
 daemons/clvmd	base
 		lib/*
 daemons/clvmd/loop
+tools/cmlvm/ops
+tools/cmlvm/types/snapshot
 END
 
 nl=$'\n'
@@ -59,6 +61,10 @@ finds_in_c 'white space at the end' 'int a; ' 'white space at the end'
 finds_in_c 'a search of metadata' 'strstr(view->text, "a");' \
 	'search of a text: use lib/metadata/metadata_search.h' daemons/clvmd/a.c
 finds_in_c 'one of a message' 'strstr(err->text, "a");' '' daemons/clvmd/a.c
+kind='test of the kind of an LV: see doc/internals/lv-types.md'
+finds_in_c 'a test of the kind' 'if (lv->is_snapshot)' "$kind" tools/cmlvm/ops/a.c
+finds_in_c 'one in a plan' 'if (lv_is(p, LV_MIRROR))' "$kind" tools/cmlvm/ops/a.c
+finds_in_c "one in a type's folder" 'if (lv->is_snapshot)' '' tools/cmlvm/types/snapshot/a.c
 finds_in_c 'indented with spaces' '    int a;' 'indented with spaces'
 finds_in_c 'a tab behind spaces' $' \tint a;' 'space before a tab'
 finds_in_c 'a path of one machine' "/* $(printf '/%s/' work)x */" 'path of one machine'

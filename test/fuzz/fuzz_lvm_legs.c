@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* Legs and PVs in a VG's model, with and without PVs as arguments. The static
  * readers are reached by including their files. */
-#include "tools/cmlvm/ops/cmlvm_legs.c"
-#include "tools/cmlvm/ops/cmlvm_newlegs.c"
+#include "tools/cmlvm/types/mirror/cmlvm_legs.c"
+#include "tools/cmlvm/types/mirror/cmlvm_newlegs.c"
 
 #include "test/fuzz/fuzz.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"

@@ -5,17 +5,12 @@
 
 #include "tools/cmlvm/ops/cmlvm_states.h"
 
-int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
+int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
 {
 	(void)lv;
 	(void)opts;
 	*states = (struct mirror_states){ 0 };
 	return 0;
-}
-
-int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
-{
-	return states_read(lv, opts, states);
 }
 
 bool states_allow_stock(const struct mirror_states *states, struct cm_errmsg *err)

@@ -17,10 +17,10 @@ static char socket_path[64];
 
 #include "test/lib/tap.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/commands/cmlvm_resize.h"
-#include "tools/cmlvm/ops/cmlvm_legs.h"
-#include "tools/cmlvm/ops/cmlvm_plan.h"
-#include "tools/cmlvm/ops/cmlvm_progress.h"
+#include "tools/cmlvm/types/mirror/cmlvm_resize.h"
+#include "tools/cmlvm/types/mirror/cmlvm_legs.h"
+#include "tools/cmlvm/types/mirror/cmlvm_plan.h"
+#include "tools/cmlvm/types/mirror/cmlvm_progress.h"
 
 /* ---- a clvmd that says what it is told to ---- */
 

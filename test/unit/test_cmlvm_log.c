@@ -7,8 +7,8 @@
 #include "tools/cmlvm/ops/cmlvm_clvmd.c" /* for the request alone */
 #undef reply
 
-#include "tools/cmlvm/commands/cmlvm_convert.c"
-#include "tools/cmlvm/commands/cmlvm_repair.c"
+#include "tools/cmlvm/types/mirror/cmlvm_convert.c"
+#include "tools/cmlvm/types/mirror/cmlvm_repair.c"
 
 #include "test/lib/tap.h"
 #include "test/unit/cmlvm_no_states.h"

@@ -9,7 +9,7 @@
 #include "tools/cmlvm/ops/cmlvm_allocator.c"
 
 #include "test/lib/tap.h"
-#include "tools/cmlvm/ops/cmlvm_placement.h"
+#include "tools/cmlvm/types/mirror/cmlvm_placement.h"
 
 #define AREA(index, pv, count) \
 	"  Allocating parallel area " #index " on /" #pv " start PE 7 length " #count ".\n"

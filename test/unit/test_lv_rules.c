@@ -4,7 +4,10 @@
 #include <string.h>
 
 #include "test/lib/tap.h"
-#include "tools/cmlvm/ops/lv_check.h"
+
+#define origin_describe fake_describe
+/* NOLINTNEXTLINE(bugprone-suspicious-include): its probe gets the origin from here */
+#include "tools/cmlvm/types/snapshot/cmlvm_origin_ops.c"
 
 #define S(state) (1ULL << LV_##state)
 
@@ -24,7 +27,7 @@ static const struct refusal {
 	{ DO_ACTIVATE_READ_ONLY, 0, S(READ_ONLY_HERE), "writable" },
 	{ DO_ACTIVATE_PLAIN, S(TAGGED_STALE), 0, "stale leg" },
 	{ DO_ACTIVATE_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
-	{ DO_ACTIVATE_PLAIN, S(ORIGIN) | S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
+	{ DO_ACTIVATE_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_ACTIVATE_ORIGIN_LIVE, S(PLAIN_HERE), S(MERGING) | S(MODULE_HERE), "kernel module" },
 	{ DO_ACTIVATE_ORIGIN_LIVE, S(EXCLUSIVE_HERE), S(MERGING) | S(MODULE_HERE), "module" },
 	{ DO_MIRROR_OPTION, 0, S(MIRROR), "not a mirror" },
@@ -38,18 +41,17 @@ static const struct refusal {
 	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS) | S(NODE_LOCAL), 0, "maximum" },
 	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS) | S(LIVE), S(EXCLUSIVE_HERE), "maximum" },
 	{ DO_SNAPSHOT_LIVE, S(HAS_MAX_SNAPSHOTS), S(MAY_STAY_EXCLUSIVE), "exclusive-only" },
-	{ DO_SNAPSHOT_PLAIN, S(ORIGIN) | S(HAS_MAX_SNAPSHOTS) | S(NODE_LOCAL), 0, "maximum" },
-	{ DO_SNAPSHOT_PLAIN, S(ORIGIN) | S(HAS_MAX_SNAPSHOTS), S(MAY_STAY_EXCLUSIVE),
-	  "exclusive-only" },
+	{ DO_SNAPSHOT_PLAIN, S(HAS_MAX_SNAPSHOTS) | S(NODE_LOCAL), 0, "maximum" },
+	{ DO_SNAPSHOT_PLAIN, S(HAS_MAX_SNAPSHOTS), S(MAY_STAY_EXCLUSIVE), "exclusive-only" },
 	{ DO_STACK_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_STACK_PLAIN, S(DEGRADED), S(PLAIN_HERE), "Legs are rebuilt" },
 	{ DO_CONVERT, S(VG_DLM) | S(MIRRORED_LOG), 0, "by itself" },
-	{ DO_CONVERT_LIVE, S(SNAPSHOT) | S(LIVE), S(MIRROR), "convert snapshot" },
-	{ DO_CONVERT_PLAIN, S(ANY_ORIGIN) | S(OURS) | S(DEGRADED), 0, "Cannot convert it" },
+	{ DO_CONVERT_SNAPSHOT, S(LIVE), 0, "convert snapshot" },
+	{ DO_CONVERT_PLAIN, S(OURS) | S(DEGRADED), 0, "Cannot convert it" },
 	{ DO_CHANGE_TYPE_PLAIN, S(DEGRADED), 0, "{detail}" },
 	{ DO_MIRROR_LOG, S(ACTIVE_HERE), 0, "active exclusively" },
 	{ DO_REPAIR_UNDAMAGED, S(OFFLINE_LEG), 0, "offline leg" },
-	{ DO_UNMIRROR_PLAIN, S(MIRROR) | S(ORIGIN) | S(MERGING), 0, "merge has ended" },
+	{ DO_UNMIRROR_PLAIN, S(MIRROR) | S(MERGING), 0, "merge has ended" },
 	{ DO_MERGE_LIVE, S(SERVED) | S(INVALID), 0, "is invalid" },
 	{ DO_MERGE_PLAIN, S(HAS_INVALID_SNAPSHOT), 0, "is invalid" },
 	{ DO_RESIZE_PLAIN, S(OURS) | S(DEGRADED), S(ACTIVE_HERE), "Cannot resize" },
@@ -58,8 +60,8 @@ static const struct refusal {
 	{ DO_EXTEND_SNAPSHOT_LIVE, 0, S(SERVED), "does not serve" },
 	{ DO_EXTEND_SNAPSHOT_LIVE, S(SERVED) | S(INVALID), 0, "is invalid" },
 	{ DO_EXTEND_SNAPSHOT_LIVE, S(SERVED) | S(MERGE_SOURCE), S(INVALID), "is being merged" },
-	{ DO_REDUCE_LIVE, S(SNAPSHOT), S(EXCLUSIVE_HERE), "reduce snapshot" },
-	{ DO_DROP_STORE, S(SNAPSHOT) | S(HALF_MERGED), 0, "may have begun" },
+	{ DO_REDUCE_SNAPSHOT_LIVE, 0, S(EXCLUSIVE_HERE), "reduce snapshot" },
+	{ DO_DROP_STORE, S(HALF_MERGED), 0, "may have begun" },
 	{ DO_RENAME_PLAIN, S(MOVING), 0, "being moved" },
 	{ DO_REMOVE, S(MOVING), 0, "being moved" },
 	{ DO_CHANGE_INACTIVE, S(IN_USE), 0, "command there" },
@@ -134,6 +136,14 @@ static void test_probes(void)
 	OK(!lv_rules_refusal(DO_VGREMOVE, probe, &fake), "nor does vgremove");
 }
 
+static const struct origin *described;
+
+int fake_describe(const struct vg_lv *, const struct opts *, struct origin *origin)
+{
+	*origin = *described;
+	return STOCK_OK;
+}
+
 static void prints(const struct origin *origin, enum lv_action action, const char *expected)
 {
 	char text[512] = "";
@@ -142,7 +152,8 @@ static void prints(const struct origin *origin, enum lv_action action, const cha
 
 	stderr = fmemopen(text, sizeof(text), "w");
 	CM_ASSERT(stderr);
-	is_refused = origin_refuses(origin, NULL, action);
+	described = origin;
+	is_refused = lv_refuses(&origin->lv, NULL, action);
 	(void)fclose(stderr);
 	stderr = saved;
 	IS_STR(text, expected, "action %d: the message", action);
@@ -152,7 +163,7 @@ static void prints(const struct origin *origin, enum lv_action action, const cha
 static void test_messages(void)
 {
 	struct origin origin = {
-		.lv = { .vg = "vg", .lv = "data", .lock = VG_LOCK_DLM },
+		.lv = { .vg = "vg", .lv = "data", .lock = VG_LOCK_DLM, .is_cow_origin = true },
 		.invalid = "snap", .snapshot_count = 15,
 	};
 

@@ -310,3 +310,15 @@ bool opts_deactivate(const struct opts *opts)
 	return !opts_activation(opts_value(opts, "activate"), &activation) &&
 	       opt_activation_is_off(activation);
 }
+
+void opts_rebuild_argv(struct opts *opts)
+{
+	static struct args kept;
+	struct args words = args_of(opts->argv[0]);
+
+	opts_emit_without(opts, "", &words);
+	opts_emit_positional(opts, 0, &words);
+	args_free(&kept);
+	kept = words;
+	opts->argv = kept.word;
+}

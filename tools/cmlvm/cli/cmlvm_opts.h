@@ -76,6 +76,9 @@ void opts_emit_only(const struct opts *opts, const char *with, struct args *args
 /* Append the positional arguments from number @first on. */
 void opts_emit_positional(const struct opts *opts, size_t first, struct args *args);
 
+/* Makes opts->argv say what the options are by now. It is valid until the next call. */
+void opts_rebuild_argv(struct opts *opts);
+
 /* Options that configure lvm as such and go along with every stock command of ours. */
 #define OPTS_BUT_CONFIG "commandprofile devices devicesfile nohints driverloaded journal"
 #define OPTS_EVERYWHERE "config " OPTS_BUT_CONFIG

@@ -166,3 +166,10 @@ void settings_override(struct opts *opts, const char *more)
 	opts_set(opts, "config", merged);
 	free(merged);
 }
+
+bool hand_over_is_requested(void)
+{
+	const char *value = getenv("CMIRROR_EXCLUSIVE");
+
+	return value && !strcmp(value, "plain");
+}

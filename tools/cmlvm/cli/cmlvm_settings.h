@@ -33,4 +33,7 @@ void settings_emit(const struct opts *opts, const char *more, struct args *words
 /* The same in the --config of @opts itself, for all later LVM commands. */
 void settings_override(struct opts *opts, const char *more);
 
+/* Does the environment ask for plain LVM's tables? */
+bool hand_over_is_requested(void);
+
 #endif

@@ -371,6 +371,14 @@ int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs)
 	return one > code ? one : code;
 }
 
+const struct vg_lv *vg_lvs_get(const struct vg_lvs *lvs, const char *vg, const char *name)
+{
+	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++)
+		if (!strcmp(lv->vg, vg) && !strcmp(lv->lv, name))
+			return lv;
+	return NULL;
+}
+
 void vg_lvs_free(struct vg_lvs *lvs)
 {
 	free(lvs->lv);

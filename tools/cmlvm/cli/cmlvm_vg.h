@@ -75,6 +75,8 @@ struct vg_lvs {
 int vg_lvs_find(const struct opts *opts, struct vg_lvs *lvs);
 /* The same for a command that takes VGs: all visible LVs of the VGs that are meant. */
 int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs);
+/* Returns NULL if there is no such LV among them. */
+const struct vg_lv *vg_lvs_get(const struct vg_lvs *lvs, const char *vg, const char *name);
 void vg_lvs_free(struct vg_lvs *lvs);
 
 /*
@@ -119,10 +121,15 @@ static inline bool vg_lv_is_origin_or_snapshot(const struct vg_lv *lv)
 {
 	return lv->is_cow_origin || lv->is_snapshot;
 }
-/* The name under which it is locked and activated: its own, or its origin's. */
+/* Is it locked and activated as a part of another LV? */
+static inline bool vg_lv_has_parent(const struct vg_lv *lv)
+{
+	return lv->is_snapshot || lv->is_store;
+}
+/* The name under which it is locked and activated: its own, or its parent's. */
 static inline const char *vg_lv_top(const struct vg_lv *lv)
 {
-	return lv->is_snapshot || lv->is_store ? lv->origin : lv->lv;
+	return vg_lv_has_parent(lv) ? lv->origin : lv->lv;
 }
 /* Is any of them? */
 bool vg_lvs_hold_ours(const struct vg_lvs *lvs);

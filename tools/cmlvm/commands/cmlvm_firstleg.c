@@ -5,7 +5,7 @@
 
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_source.h"
+#include "tools/cmlvm/types/mirror/cmlvm_source.h"
 
 int cmd_firstleg(struct opts *opts)
 {

@@ -1,42 +1,38 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "lib/activate/resource_agent.h"
-#include "lib/daemon/creations.h"
-#include "lib/device/private_name.h"
-#include "tools/cmlvm/commands/cmlvm_commands.h"
-
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/activate/resource_agent.h"
+#include "lib/daemon/creations.h"
 #include "lib/device/dmdev.h"
+#include "lib/device/private_name.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/hosttags.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
-#include "tools/cmlvm/cli/cmlvm_opts.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/cli/cmlvm_vg.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 #include "tools/cmlvm/commands/cmlvm_wipe.h"
-#include "tools/cmlvm/ops/cmlvm_act.h"
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
 #include "tools/cmlvm/ops/cmlvm_capacity.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
-#include "tools/cmlvm/ops/cmlvm_geometry.h"
-#include "tools/cmlvm/ops/cmlvm_hand_over.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
-#include "tools/cmlvm/ops/cmlvm_log_copies.h"
-#include "tools/cmlvm/ops/cmlvm_new_mirror.h"
-#include "tools/cmlvm/ops/cmlvm_offline.h"
-#include "tools/cmlvm/ops/cmlvm_policy.h"
-#include "tools/cmlvm/ops/cmlvm_snapshot.h"
+#include "tools/cmlvm/ops/cmlvm_one_lv.h"
 #include "tools/cmlvm/ops/lv_check.h"
-#include "tools/common/cmlvm_ask.h"
+#include "tools/cmlvm/types/mirror/cmlvm_act.h"
+#include "tools/cmlvm/types/mirror/cmlvm_geometry.h"
+#include "tools/cmlvm/types/mirror/cmlvm_hand_over.h"
+#include "tools/cmlvm/types/mirror/cmlvm_log_copies.h"
+#include "tools/cmlvm/types/mirror/cmlvm_new_mirror.h"
+#include "tools/cmlvm/types/mirror/cmlvm_offline.h"
+#include "tools/cmlvm/types/mirror/cmlvm_policy.h"
+#include "tools/cmlvm/types/snapshot/cmlvm_snapshot.h"
 
 struct create {
 	struct opts *opts;

@@ -8,7 +8,7 @@
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
-#include "tools/cmlvm/ops/cmlvm_restore.h"
+#include "tools/cmlvm/types/mirror/cmlvm_restore.h"
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/common/cmlvm_worker.h"
 

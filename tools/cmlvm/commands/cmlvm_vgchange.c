@@ -1,22 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "lib/activate/first_scan.h"
-#include "tools/cmlvm/cli/cmlvm_commit_check.h"
-#include "tools/cmlvm/commands/cmlvm_commands.h"
-
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/activate/first_scan.h"
 #include "lib/daemon/autostart.h"
+#include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/cli/cmlvm_vg.h"
-#include "tools/cmlvm/ops/cmlvm_act.h"
-#include "tools/cmlvm/ops/cmlvm_run.h"
-#include "tools/cmlvm/ops/cmlvm_snapshot.h"
-#include "tools/cmlvm/ops/cmlvm_store.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
+#include "tools/cmlvm/commands/cmlvm_run.h"
+#include "tools/cmlvm/ops/lv_ops.h"
+#include "tools/cmlvm/types/mirror/cmlvm_store.h"
 
 static bool vg_holds_ours(const struct vg_lvs *lvs, const char *vg)
 {
@@ -76,7 +72,6 @@ static int properties_change(const char *vg, const struct opts *opts)
 static int vg_change(const struct vg_lvs *of_vg, const struct opts *opts)
 {
 	int one, code = properties_change(of_vg->lv[0].vg, opts);
-	enum opt_activation activation;
 
 	if (code != STOCK_OK)
 		return code;
@@ -85,16 +80,9 @@ static int vg_change(const struct vg_lvs *of_vg, const struct opts *opts)
 
 		if (!vg_lv_is_ours(lv))
 			continue;
-		if (opts_has(opts, "refresh"))
-			one = act_refresh(lv, opts);
-		else if (!opts_has(opts, "activate"))
-			one = STOCK_OK;
-		else if (!opts_activation(opts_value(opts, "activate"), &activation))
-			one = snapshot_activation_change(lv, activation, opts);
-		else
-			one = STOCK_INVALID;
+		one = opts_has(opts, "refresh") ? run_refresh(lv, opts) : run_activate(lv, opts);
 		if (one == STOCK_OK)
-			one = act_monitor(lv, opts);
+			one = lv_ops_of(lv)->monitor(lv, opts);
 		if (one > code)
 			code = one;
 	}

@@ -1,22 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include "tools/cmlvm/commands/cmlvm_commands.h"
-
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "lib/daemon/cluster_request.h"
-#include "lib/daemon/paths.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/cli/cmlvm_vg.h"
-#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/commands/cmlvm_commands.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
-#include "tools/cmlvm/ops/cmlvm_store.h"
-#include "tools/common/cmlvm_ask.h"
+#include "tools/cmlvm/ops/cmlvm_one_lv.h"
+#include "tools/cmlvm/types/mirror/cmlvm_act.h"
+#include "tools/cmlvm/types/mirror/cmlvm_store.h"
 
 #define ANNOUNCE_TIMEOUT_S 3
 
@@ -45,15 +41,11 @@ static void removal_announce(const char *vg)
 /* Plain LVM would leave the legs' devices behind. Returns how to activate @lv again, or NULL. */
 static const char *lv_stop(const struct vg_lv *lv, const struct opts *opts, int *code)
 {
-	const char *option = clvmd_is_exclusive(lv->vg, lv->lv) ? "-Kaey" :
-			     lv->is_mirror ? "-Kaly" : "-Kasy";
+	const char *option = clvmd_is_exclusive(lv->vg, lv->lv) ? "-Kaey" : act_local_option(lv);
 
 	*code = STOCK_FAILED;
-	if (!opts_has_any(opts, "yes force") &&
-	    !ask_yes("Do you really want to remove active logical volume %s/%s", lv->vg, lv->lv)) {
-		(void)fprintf(stderr, "  Logical volume %s/%s not removed.\n", lv->vg, lv->lv);
+	if (!removal_is_confirmed(lv, opts, "", ""))
 		return NULL;
-	}
 	interrupts_defer();
 	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL))
 		return NULL;
@@ -83,7 +75,8 @@ static int vgs_remove(const struct vg_lvs *lvs, const struct args *named, const 
 	int code = STOCK_OK;
 
 	for (size_t i = 0; code == STOCK_OK && i < lvs->count; i++)
-		if (!lvs->lv[i].is_snapshot && vg_lv_mode_here(&lvs->lv[i]) == VG_LV_CLUSTERED)
+		if (!vg_lv_has_parent(&lvs->lv[i]) &&
+		    vg_lv_mode_here(&lvs->lv[i]) == VG_LV_CLUSTERED)
 			stopped[i] = lv_stop(&lvs->lv[i], opts, &code);
 	if (code == STOCK_OK)
 		code = plain_run(lvs, named, opts);

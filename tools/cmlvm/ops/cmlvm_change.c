@@ -17,6 +17,7 @@
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
+#include "tools/cmlvm/ops/lv_ops.h"
 #include "tools/common/cmlvm_worker.h"
 
 /* clvmd says these itself, or runs the command where nobody looks. */
@@ -50,6 +51,23 @@ bool change_find_name(const struct opts *opts, const char *name, struct vg_lv *l
 	return is_found;
 }
 
+bool change_find_in(const struct opts *opts, const char *vg, const char *name, struct vg_lv *lv)
+{
+	char path[2 * VG_NAME_MAX];
+
+	(void)snprintf(path, sizeof(path), "%s/%s", vg, name);
+	return change_find_name(opts, path, lv);
+}
+
+int change_find_top(const struct vg_lv *lv, const struct opts *opts, struct vg_lv *top)
+{
+	*top = *lv;
+	if (!vg_lv_has_parent(lv) || change_find_in(opts, lv->vg, vg_lv_top(lv), top))
+		return STOCK_OK;
+	stock_messages_print(STOCK_SHOW_ERRORS);
+	return STOCK_FAILED;
+}
+
 bool change_is_live(const struct vg_lv *lv)
 {
 	return vg_lv_is_ours(lv) &&
@@ -67,21 +85,6 @@ static void words_build(const char *command, const struct opts *opts,
 	if (edit->word)
 		args_add(words, edit->word);
 	args_free(&without);
-}
-
-/* The devices above an origin follow its size, and the names and properties of all. */
-static bool snapshot_action_find(const char *command, const struct vg_lv *lv, char *action,
-				 size_t size)
-{
-	bool is_property = words_hold("lvrename lvchange", command);
-
-	if (lv->is_snapshot && is_property)
-		(void)snprintf(action, size, "update %s", lv->lv);
-	else if (lv->is_cow_origin && strcmp(command, "lvconvert") != 0)
-		(void)snprintf(action, size, "%s", is_property ? "reload" : "grow");
-	else
-		return false;
-	return true;
 }
 
 void change_finish(const char *vg)
@@ -166,7 +169,9 @@ int change_send(const struct vg_lv *lv, const struct opts *opts, struct lv_chang
 	if (join_begin(lv, opts) != STOCK_OK)
 		return -ENODEV;
 	change.vg = lv->vg;
-	change.lv = lv->is_snapshot ? lv->origin : lv->lv;
+	change.lv = lv->lv;
+	if (lv_ops_of(lv)->address)
+		lv_ops_of(lv)->address(lv, &change);
 	return changes_send(&change, 1, opts, listener);
 }
 
@@ -181,7 +186,6 @@ int change_run(const char *command, const struct opts *opts, const struct change
 	static const struct change_edit as_typed;
 	struct args words = ARGS_EMPTY;
 	char *merged = NULL;
-	char action[VG_NAME_MAX + 16];
 	int rc;
 
 	words_build(command, opts, edit ? edit : &as_typed, &words);
@@ -191,10 +195,6 @@ int change_run(const char *command, const struct opts *opts, const struct change
 			args_add(&words, opts->positional[i]);
 		else
 			resolve_pv_forward(opts->positional[i], &words);
-	}
-	if (!how.kind && snapshot_action_find(command, lv, action, sizeof(action))) {
-		how.kind = "snapshot";
-		how.action = action;
 	}
 	how.words = args_tabbed(&words);
 	if (edit && edit->config)
@@ -216,4 +216,10 @@ bool change_is_refused(const struct vg_lv *lv, const struct opts *opts)
 		"the locks of lvmlockd only; leave the option out.\n",
 		lv->vg, lv->lv);
 	return true;
+}
+
+bool change_runs(const struct lv_change *change, const char *commands)
+{
+	return change->words &&
+	       words_hold(commands, strndupa(change->words, strcspn(change->words, "\t")));
 }

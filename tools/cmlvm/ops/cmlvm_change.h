@@ -16,10 +16,14 @@
  * one; stock lvm has words for that. */
 bool change_find_name(const struct opts *opts, const char *name, struct vg_lv *lv);
 
+bool change_find_in(const struct opts *opts, const char *vg, const char *name, struct vg_lv *lv);
 static inline bool change_find(const struct opts *opts, size_t index, struct vg_lv *lv)
 {
 	return change_find_name(opts, opts->positional[index], lv);
 }
+
+/* Finds the parent of @lv, or copies an @lv that has none. Returns an exit code. */
+int change_find_top(const struct vg_lv *lv, const struct opts *opts, struct vg_lv *top);
 
 /*
  * Has clvmd make @change to @lv or its origin, which is joined first. Fills in the names, --config
@@ -64,5 +68,8 @@ bool change_is_refused(const struct vg_lv *lv, const struct opts *opts);
 
 /* Has clvmd do now what it would within a minute: remove leftovers, and issue discards. */
 void change_finish(const char *vg);
+
+/* Does @change run one of the space-separated LVM @commands? */
+bool change_runs(const struct lv_change *change, const char *commands);
 
 #endif

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "lib/daemon/autostart.h"
-#include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
@@ -297,11 +296,10 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 		[CLVMD_BY_LISTS] = "", [CLVMD_READ_WRITE] = " access=rw",
 		[CLVMD_READ_ONLY] = " access=ro",
 	};
-	const char *dm_uuid = lv->is_mirror || scope >= CLVMD_PRIVATE ? lv->dm_uuid : "";
 	char args[224];
 
 	snprintf(args, sizeof(args), "%s%s%s%s%s%s%s", more[scope], access_arg[access],
-		 *dm_uuid ? " dm_uuid=" : "", dm_uuid, mode ? " activation_mode=" : "",
+		 *lv->dm_uuid ? " dm_uuid=" : "", lv->dm_uuid, mode ? " activation_mode=" : "",
 		 mode ? mode : "", getenv(AUTOSTART_VARIABLE) ? " autostart=1" : "");
 	return request_run("activate", lv->vg, lv->lv, args, lv, scope < CLVMD_PRIVATE);
 }

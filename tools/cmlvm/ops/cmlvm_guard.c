@@ -5,11 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/assert.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_in_use.h"
-#include "tools/cmlvm/ops/lv_check.h"
+#include "tools/cmlvm/ops/cmlvm_task.h"
 
 #define SEGMENT_FIELDS "vg_name,lv_name,lv_parent,pv_name,pv_missing,pvseg_start,lv_role"
 enum { SEG_VG, SEG_LV, SEG_PARENT, SEG_PV, SEG_MISSING, SEG_START, SEG_ROLE, SEG_FIELD_COUNT };
@@ -23,7 +21,6 @@ struct scope {
 	struct args names;		/* VG/LV of the LVs that have a sub-LV in one */
 	bool is_by_vg;			/* instead: all LVs of the VGs on the command line */
 	bool lvm_locks;			/* lvm needs the LV locks itself */
-	bool changes_vg_uuid;		/* of those LVs */
 };
 
 static void add_once(struct args *list, const char *word)
@@ -94,7 +91,6 @@ static void vgsplit_scope(struct scope *s)
 {
 	const char *name = opts_value(&s->opts, "name");
 
-	s->changes_vg_uuid = true;
 	named_pvs_add(s, 2);
 	if (!name || !s->opts.positional_count)
 		return;
@@ -149,8 +145,7 @@ static void vgchange_scope(struct scope *s)
 {
 	const char *type = opts_value(&s->opts, "locktype");
 
-	s->changes_vg_uuid = opts_has(&s->opts, "uuid");
-	s->is_by_vg = s->changes_vg_uuid || (type && strcmp(type, "dlm") != 0);
+	s->is_by_vg = opts_has(&s->opts, "uuid") || (type && strcmp(type, "dlm") != 0);
 	s->lvm_locks = type != NULL;
 	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG names for LV names */
 }
@@ -190,7 +185,25 @@ static const struct rule {
 	{ "vgsplit", vgsplit_scope, DO_VGSPLIT },
 };
 
-static bool scope_refuses(const struct rule *rule, const struct scope *s)
+static const struct rule *rule_find(const char *command)
+{
+	for (size_t i = 0; i < CM_ARRAY_COUNT(rules); i++)
+		if (!strcmp(command, rules[i].command))
+			return &rules[i];
+	return NULL;
+}
+
+struct route guard_plan(struct planning *p)
+{
+	if (!lv_is(p, LV_OURS))
+		return ROUTE(&step_pass);
+	rules_apply(p, rule_find(p->opts->argv[0])->action);
+	if (command_is(p, "vgsplit") || (command_is(p, "vgchange") && opts_has(p->opts, "uuid")))
+		rules_apply(p, DO_CHANGE_VG_UUID);
+	return ROUTE(&step_pass);
+}
+
+static bool scope_refuses(struct scope *s)
 {
 	struct vg_lvs lvs = { NULL, 0 };
 	bool is_refused = false;
@@ -203,35 +216,26 @@ static bool scope_refuses(const struct rule *rule, const struct scope *s)
 		(void)vg_lvs_of_vgs_find(&s->opts, &lvs);
 	else if (s->names.count)
 		(void)vg_lvs_find(&named, &lvs);
-	for (size_t i = 0; i < lvs.count && !is_refused; i++) {
-		struct lv_check check = { &lvs.lv[i], &s->opts, .keeps_lock = !s->lvm_locks };
-
-		is_refused = vg_lv_is_ours(check.lv) &&
-			     (lv_check_refuses(&check, rule->action) ||
-			      (s->changes_vg_uuid && lv_check_refuses(&check, DO_CHANGE_VG_UUID)));
-	}
+	for (size_t i = 0; i < lvs.count && !is_refused; i++)
+		is_refused = task_refuses(&(struct task){
+			lvs.lv[i], &s->opts, .keeps_lock = !s->lvm_locks }, guard_plan);
 	free(named.given);
 	vg_lvs_free(&lvs);
 	return is_refused;
 }
 
-static bool rule_refuses(const struct rule *rule, const struct opts *opts)
+bool guard_refuses(const struct opts *opts)
 {
+	const struct rule *rule = rule_find(opts->argv[0]);
 	struct scope s = { .opts = *opts };
 	bool is_refused;
 
+	if (!rule)
+		return false;
 	rule->scope_find(&s);
-	is_refused = scope_refuses(rule, &s) || !in_use_keep_across_exec();
+	is_refused = scope_refuses(&s) || !in_use_keep_across_exec();
 	args_free(&s.names);
 	args_free(&s.pvs);
 	stock_close();
 	return is_refused;
-}
-
-bool guard_refuses(const struct opts *opts)
-{
-	for (size_t i = 0; i < CM_ARRAY_COUNT(rules); i++)
-		if (!strcmp(opts->argv[0], rules[i].command))
-			return rule_refuses(&rules[i], opts);
-	return false;
 }

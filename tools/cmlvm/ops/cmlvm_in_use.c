@@ -61,7 +61,7 @@ bool in_use_check(const struct vg_lv *lv, const struct opts *opts, bool keeps_lo
 	int r = vg_lv_mode_here(lv) == VG_LV_CLUSTERED ? -EAGAIN : lock_probe(lv, opts, keeps_lock);
 
 	/* A command on another node may hold it for another snapshot. */
-	for (int i = 0; r == -EAGAIN && keeps_lock && lv->is_snapshot && i < LOCK_RETRIES &&
+	for (int i = 0; r == -EAGAIN && keeps_lock && vg_lv_has_parent(lv) && i < LOCK_RETRIES &&
 	     !clvmd_is_active(lv->vg, lv->origin); i++) {
 		(void)poll(NULL, 0, 1000);
 		r = lock_probe(lv, opts, true);

@@ -1,30 +1,19 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 
-#include <stdio.h>
-
 #include "lib/lvm/lvm_plain.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
-#include "tools/cmlvm/ops/cmlvm_origin.h"
 #include "tools/cmlvm/ops/lv_check.h"
 
 bool inactive_origin_refuses(const struct opts *opts)
 {
-	struct origin origin;
-	struct vg_lv lv;
+	struct vg_lv lv, top;
 
 	return opts->positional_count && change_find(opts, 0, &lv) && vg_lv_is_ours(&lv) &&
 	       !lv.is_active_here &&
-	       (origin_read(&lv, opts, &origin) != STOCK_OK ||
-		origin_refuses(&origin, opts, DO_STACK_PLAIN));
-}
-
-bool inactive_is_ours(const struct vg_lv *lv, const struct opts *opts)
-{
-	return vg_lv_is_ours(lv) && !lv->is_active_here &&
-	       !opts_has_any(opts, "test nolocking lockopt resizefs");
+	       (change_find_top(&lv, opts, &top) || lv_refuses(&top, opts, DO_STACK_PLAIN));
 }
 
 int inactive_change(const struct vg_lv *lv, const struct opts *opts)

@@ -16,9 +16,6 @@
  */
 bool inactive_origin_refuses(const struct opts *opts);
 
-/* Is @lv, which is not live, for inactive_change()? If not, plain LVM runs the command. */
-bool inactive_is_ours(const struct vg_lv *lv, const struct opts *opts);
-
 /*
  * Runs a command that changes only metadata, with the LV and the VG locked. It activates nothing,
  * so it starts no merge, and a snapshot on a missing array stays valid. Returns the exit code.

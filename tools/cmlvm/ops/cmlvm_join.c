@@ -4,20 +4,19 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libdevmapper.h>
-#include <string.h>
+#include <stdio.h>
 #include <unistd.h>
 
 #include "lib/daemon/temporary.h"
 #include "lib/device/dmdev.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
-#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/ops/cmlvm_act.h"
+#include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
-#include "tools/cmlvm/ops/cmlvm_hand_over.h"
-#include "tools/cmlvm/ops/cmlvm_origin.h"
+#include "tools/cmlvm/ops/cmlvm_one_lv.h"
+#include "tools/cmlvm/ops/lv_ops.h"
 
 static struct joined {
 	struct vg_lv lv;
@@ -34,8 +33,7 @@ static void joined_add(const struct vg_lv *lv, int lease, bool is_temporary)
 
 static int permanent_begin(const struct vg_lv *lv, bool is_exclusive, int *lease)
 {
-	/* Without the module, only an exclusive origin can have snapshots. */
-	is_exclusive |= lv->is_cow_origin && access(MODULE_DIR, F_OK);
+	is_exclusive |= lv_ops_of(lv)->join_mode(lv) == JOIN_EXCLUSIVE;
 	*lease = temporary_lease(lv->dm_uuid);
 	if (!clvmd_activate(lv, is_exclusive ? CLVMD_PRIVATE_EXCLUSIVE : CLVMD_PRIVATE,
 			    CLVMD_READ_WRITE, "degraded"))
@@ -46,11 +44,9 @@ static int permanent_begin(const struct vg_lv *lv, bool is_exclusive, int *lease
 
 int join_permanently(const struct vg_lv *lv, const struct opts *opts, int *lease)
 {
-	struct origin origin = { .lv = *lv };
+	struct vg_lv top;
 
-	if (lv->is_store && origin_read(lv, opts, &origin))
-		return STOCK_FAILED;
-	return permanent_begin(&origin.lv, false, lease);
+	return change_find_top(lv, opts, &top) ?: permanent_begin(&top, false, lease);
 }
 
 static int until_end(const struct vg_lv *lv, bool is_exclusive)
@@ -78,7 +74,7 @@ int join_leave(const struct vg_lv *lv, const struct opts *opts)
 
 static bool may_be_temporary(const struct vg_lv *lv)
 {
-	return lv->is_cow_origin ? !access(MODULE_DIR, F_OK) : lv->is_mirror && !lv->is_store;
+	return !vg_lv_has_parent(lv) && lv_ops_of(lv)->join_mode(lv) == JOIN_TEMPORARY;
 }
 
 static int temporary_begin(const struct vg_lv *lv, struct cm_errmsg *err)
@@ -96,23 +92,23 @@ static int temporary_begin(const struct vg_lv *lv, struct cm_errmsg *err)
 
 int join_also(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct origin origin = { .lv = *lv };
 	struct cm_errmsg err;
+	struct vg_lv top;
 	int r = -EINVAL;
 
 	if (vg_lv_mode_here(lv) != VG_LV_INACTIVE)
 		return STOCK_OK;
-	if ((lv->is_snapshot || lv->is_store) && origin_read(lv, opts, &origin))
+	if (change_find_top(lv, opts, &top))
 		return STOCK_FAILED;
-	if (may_be_temporary(&origin.lv) && clvmd_is_running())
-		r = temporary_begin(&origin.lv, &err);
+	if (may_be_temporary(&top) && clvmd_is_running())
+		r = temporary_begin(&top, &err);
 	if (!r)
 		return STOCK_OK;
 	if (r != -EINVAL) {
 		(void)fprintf(stderr, "  %s\n", err.text);
 		return STOCK_FAILED;
 	}
-	return until_end(&origin.lv, false);
+	return until_end(&top, false);
 }
 
 int join_begin(const struct vg_lv *lv, const struct opts *opts)
@@ -128,15 +124,11 @@ bool join_is_allowed(const struct opts *opts)
 	       !settings_bool("global/test", false) && !precheck_dm_disabled_by(opts);
 }
 
-/* A core log without stale marks has nothing to keep, and would start a full copy. */
 bool join_try(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct cm_errmsg ignored;
 
-	return lv->is_mirror && vg_lv_is_ours(lv) && !lv->is_active_here &&
-	       (!lv->is_core_log || lv->is_marked) && may_be_temporary(lv) &&
-	       !hand_over_is_requested() && join_is_allowed(opts) &&
-	       !join_end(opts, STOCK_OK) && !temporary_begin(lv, &ignored);
+	return may_be_temporary(lv) && !join_end(opts, STOCK_OK) && !temporary_begin(lv, &ignored);
 }
 
 /* The change may have renamed the LV. */

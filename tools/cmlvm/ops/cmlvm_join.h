@@ -18,10 +18,11 @@ int join_also(const struct vg_lv *lv, const struct opts *opts);
 int join_exclusively(const struct vg_lv *lv);
 
 /*
- * The same without a message, for an inactive mirror with a log on disk. False if the options or
- * the cluster allow no activation: plain LVM may then make the change, where that is safe.
+ * Joins an inactive LV without a message. False if the cluster allows no temporary activation:
+ * plain LVM may then make the change, where that is safe.
  */
 bool join_try(const struct vg_lv *lv, const struct opts *opts);
+/* Do the options and settings allow an activation? */
 bool join_is_allowed(const struct opts *opts);
 
 /* Ends all such activations. Returns @code, or an exit code if that was STOCK_OK and this fails. */

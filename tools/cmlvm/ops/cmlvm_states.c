@@ -3,8 +3,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <time.h>
 
 #include "lib/daemon/legs_ctl.h"
@@ -43,12 +41,6 @@ static void marks_apply(const struct vg_lv *lv, const struct mir *mir, struct le
 		return;
 	view->states.current &= ~marked;
 	view->states.returned |= marked;
-}
-
-int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)
-{
-	*states = (struct mirror_states){ 0 };
-	return lv->is_mirror ? states_read_any(lv, opts, states) : STOCK_OK;
 }
 
 int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states)

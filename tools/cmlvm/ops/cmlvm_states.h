@@ -11,9 +11,7 @@ struct mirror_states {
 	struct leg_view view;
 };
 
-/* Returns STOCK_OK, or an exit code after a message. */
-int states_read(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states);
-/* The same, but it also sets states->mir for a linear LV. */
+/* Also sets states->mir for a linear LV. Returns STOCK_OK, or an exit code after a message. */
 int states_read_any(const struct vg_lv *lv, const struct opts *opts, struct mirror_states *states);
 
 /* May stock LVM run or change the mirror, trusting its first leg? If not, @err says why. */

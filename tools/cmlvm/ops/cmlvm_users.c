@@ -88,14 +88,12 @@ bool users_find_opener(const struct vg_lv *origin, struct lv_user *node)
 
 bool users_find_owner(const struct vg_lv *lv, const struct opts *opts, struct lv_user *owner)
 {
-	char origin[2 * VG_NAME_MAX];
 	struct vg_lv top = *lv;
 	struct users users;
 
 	if (lv->lock != VG_LOCK_DLM || lv->is_active_here || change_is_live(lv))
 		return false;
-	(void)snprintf(origin, sizeof(origin), "%s/%s", lv->vg, vg_lv_top(lv));
-	if (((lv->is_snapshot || lv->is_store) && !change_find_name(opts, origin, &top)) ||
+	if ((vg_lv_has_parent(lv) && !change_find_in(opts, lv->vg, vg_lv_top(lv), &top)) ||
 	    !users_read(&top, &users))
 		return false;
 	*owner = users.exclusive;

@@ -3,16 +3,15 @@
 #ifndef CMLVM_LV_CHECK_H
 #define CMLVM_LV_CHECK_H
 
-#include "tools/cmlvm/ops/cmlvm_origin.h"
+#include "lib/report/snapshots.h"
 #include "tools/cmlvm/ops/cmlvm_states.h"
 #include "tools/cmlvm/ops/cmlvm_users.h"
-#include "tools/cmlvm/ops/lv_rules.h"
+#include "tools/cmlvm/plan/lv_rules.h"
 
 struct lv_check {
 	const struct vg_lv *lv;
 	const struct opts *opts;
 	/* What the command has read already. A probe reads what it needs and finds NULL. */
-	const struct origin *origin;
 	const struct mirror_states *states;
 	bool keeps_lock;			/* LV_IN_USE leaves an inactive LV locked */
 	struct report_snapshot snapshot;	/* set by LV_SERVED */
@@ -29,6 +28,5 @@ bool lv_check_end(struct lv_check *check, const char *refusal);
 /* These return true after a message, also if a state cannot be determined. */
 bool lv_check_refuses(struct lv_check *check, enum lv_action action);
 bool lv_refuses(const struct vg_lv *lv, const struct opts *opts, enum lv_action action);
-bool origin_refuses(const struct origin *origin, const struct opts *opts, enum lv_action action);
 
 #endif

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/ops/cmlvm_resize_trial.h"
+
+#include "lib/lvm/lvm_version.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+
+static void size_row(void *size, const char *line)
+{
+	struct lvm_size reported;
+
+	if (lvm_said_size(line, &reported))
+		*(struct lvm_size *)size = reported;
+}
+
+enum resize_outcome resize_trial(const char *command, const struct opts *opts,
+				 struct lvm_size *size)
+{
+	struct args words = ARGS_EMPTY;
+	struct lv_path lv;
+
+	*size = (struct lvm_size){ 0, 0 };
+	args_add(&words, command);
+	args_add(&words, "--test");
+	args_add(&words, "--yes");
+	args_add(&words, STOCK_NOT_SILENT);
+	if (lvm_has(LVM_FS_CHECK))
+		args_add(&words, "--fs=ignore");
+	settings_emit(opts, "global/activation=0", &words);
+	opts_emit_without(opts, "test yes quiet lockopt config " RESIZE_FS_OPTIONS, &words);
+	opts_emit_positional(opts, 0, &words);
+	if (resolve_lv(opts->positional[0], NULL, &lv) && !metadata_run(lv.vg, &words, opts))
+		stock_rows(size_row, size);
+	args_free(&words);
+	if (size->after_extents != size->before_extents)
+		return size->after_extents > size->before_extents ? RESIZE_GROWS : RESIZE_SHRINKS;
+	return size->after_extents || stock_messages_hold("matches existing size") ? RESIZE_KEEPS :
+										     RESIZE_FAILS;
+}

@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#include "tools/cmlvm/types/mirror/cmlvm_spread.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/device/array_id.h"
+#include "lib/edit/domain_edit.h"
+#include "lib/edit/log_size.h"
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_settings.h"
+#include "tools/cmlvm/cli/cmlvm_stock.h"
+#include "tools/cmlvm/ops/cmlvm_allocator.h"
+#include "tools/cmlvm/ops/cmlvm_domains.h"
+#include "tools/cmlvm/types/mirror/cmlvm_newlegs.h"
+#include "tools/cmlvm/types/mirror/cmlvm_placement.h"
+#include "tools/cmlvm/types/mirror/cmlvm_policy.h"
+
+static bool has_policy(const struct legs *legs, const struct opts *opts, const char *policy)
+{
+	const char *alloc = opts_has(opts, "alloc") ? opts_value(opts, "alloc") : legs->lv_alloc;
+
+	return !strcmp(strcmp(alloc, "inherit") ? alloc : legs->vg_alloc, policy);
+}
+
+/* ---- creation ---- */
+
+static uint64_t log_extents_of(const struct legs *legs)
+{
+	uint64_t region_sect = log_size_region(legs->lv_bytes / 512,
+					       (uint32_t)(legs->region_bytes / 512));
+	struct cm_errmsg ignored;
+
+	return newlegs_log_extents(legs->extent_bytes, legs->lv_bytes, region_sect * 512, &ignored);
+}
+
+int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_request request,
+	       const char *text, char **edited, struct cm_errmsg *err)
+{
+	const struct args *domains = domains_load(lv->vg, opts);
+	bool has_groups = domains && (domains->count || domains_arrays());
+	struct legs legs = { 0 };
+	int r = -EALREADY;
+
+	cm_err_set(err, "cannot read its layout");
+	if (!domains || (has_groups && legs_read(lv, opts, &legs) != STOCK_OK)) {
+		r = -EIO;
+	} else if (has_groups && !has_policy(&legs, opts, "anywhere")) {
+		if (request.allows_missing)
+			request.log_extents = log_extents_of(&legs);
+		request.arrays = domains_arrays();
+		request.avoids_log = settings_bool(SEPARATE_LOG, false);
+		request.is_contiguous = has_policy(&legs, opts, "contiguous");
+		r = mir_edit_spread(text, lv->vg, lv->lv, &request, edited, err);
+		if (r == -ENOSPC && !domains->count)
+			r = -EALREADY;
+	}
+	if (r == -ENOSPC)
+		cm_err_set(err, "%s; " DOMAINS_OVERRIDE, strdupa(err->text));
+	legs_free(&legs);
+	return r;
+}
+
+/* ---- extension ---- */
+
+static void cling_tags_set(struct opts *opts, const struct args *domains)
+{
+	struct args text = ARGS_EMPTY;
+
+	args_add(&text, "allocation/cling_tag_list=[");
+	for (size_t i = 0; i < domains->count; i++)
+		args_addf(&text, "%s\"@%s\"%c", text.word[i], domains->word[i],
+			  i + 1 < domains->count ? ',' : ']');
+	settings_override(opts, text.word[domains->count]);
+	args_free(&text);
+}
+
+static bool leg_is_beside(const struct legs *legs, unsigned int leg, const char *pv)
+{
+	for (size_t i = leg ? legs->pv_end[leg - 1] : 0; i < legs->pv_end[leg]; i++)
+		if (domains_are_shared(legs->leg_pv.word[i], pv))
+			return true;
+	return false;
+}
+
+/* Does a leg enter a domain in which another leg has or gets extents? */
+static bool joins_legs(const struct legs *legs, const struct allocation *found)
+{
+	const struct allocated_area *end = found->area + found->count;
+	unsigned int stripes = 1;
+
+	for (const struct allocated_area *area = found->area; area < end; area++)
+		stripes = MAX(stripes, area->index / legs->leg_count + 1);
+	for (const struct allocated_area *area = found->area; area < end; area++) {
+		unsigned int leg = area->index / stripes;
+
+		if (leg_is_beside(legs, leg, area->pv))
+			continue;
+		for (unsigned int other = 0; other < legs->leg_count; other++)
+			if (leg_is_beside(legs, other, area->pv))
+				return true;
+		for (const struct allocated_area *other = found->area; other < end; other++)
+			if (other->index / stripes != leg &&
+			    domains_are_shared(other->pv, area->pv))
+				return true;
+	}
+	return false;
+}
+
+enum trial { NO_EXTENSION, LEGS_APART, LEGS_JOINED };
+
+static enum trial extension_try(const char *vg, const struct legs *legs, const struct opts *opts,
+				const char *alloc)
+{
+	struct args command = ARGS_EMPTY;
+	enum trial result = NO_EXTENSION;
+	struct allocation found;
+
+	args_add(&command, "lvextend");
+	args_addf(&command, "--alloc=%s", alloc);
+	opts_emit_only(opts, "size extents stripes stripesize", &command);
+	opts_emit_positional(opts, 0, &command);
+	if (allocator_try(vg, &command, opts, &found))
+		result = joins_legs(legs, &found) ? LEGS_JOINED : LEGS_APART;
+	free(found.area);
+	args_free(&command);
+	return result;
+}
+
+/* "cling" holds whatever is allocated in the meantime. Only "normal" can enter a new domain. */
+static bool policy_choose(const char *vg, const struct legs *legs, struct opts *opts)
+{
+	enum trial trial = extension_try(vg, legs, opts, "cling");
+
+	if (trial == NO_EXTENSION && has_policy(legs, opts, "normal")) {
+		trial = extension_try(vg, legs, opts, "normal");
+		if (trial == LEGS_APART)
+			return true;
+	}
+	opts_set(opts, "alloc", "cling");
+	return trial != LEGS_JOINED;
+}
+
+static int array_tags_edit(const void *vg, const char *text, char **edited, struct cm_errmsg *err)
+{
+	return domain_edit_array_tags(text, vg, domains_arrays(), edited, err);
+}
+
+/* Only tags can steer LVM's allocator, so the PVs get some if it would cross the legs. */
+static bool arrays_cling(const struct vg_lv *lv, const struct legs *legs, struct opts *opts)
+{
+	const char *alloc = has_policy(legs, opts, "normal") ? "normal" : "cling";
+	const char *given = opts_value(opts, "config");
+	const struct vg_model *model;
+	struct args tags = ARGS_EMPTY;
+
+	if (extension_try(lv->vg, legs, opts, alloc) != LEGS_JOINED)
+		return true;
+	if (metadata_edit(lv->vg, opts, array_tags_edit, lv->vg) != STOCK_OK)
+		return false;
+	model = metadata_model(lv->vg, opts);
+	if (!model)
+		return false;
+	for_each_pv(pv, model) {
+		char tag[sizeof(ARRAY_TAG) + ARRAY_ID_BYTES];
+
+		(void)snprintf(tag, sizeof(tag), ARRAY_TAG "%s",
+			       pv_array(domains_arrays(), pv->uuid));
+		if (!args_hold(&tags, tag))
+			args_add(&tags, tag);
+	}
+	given = given ? strdupa(given) : NULL;
+	cling_tags_set(opts, &tags);
+	args_free(&tags);
+	if (extension_try(lv->vg, legs, opts, alloc) == LEGS_APART)
+		return true;
+	opts_set(opts, "config", given);
+	return false;
+}
+
+static bool extension_confine(const struct vg_lv *lv, const struct legs *legs, struct opts *opts)
+{
+	if (has_policy(legs, opts, "anywhere") || has_policy(legs, opts, "contiguous"))
+		return true;
+	if ((!domains_arrays() || lv->is_moving) && !policy_choose(lv->vg, legs, opts))
+		return false;
+	if (!domains_arrays())
+		return true;
+	domains_count_arrays(true);
+	if (!opts_has(opts, "test") && !arrays_cling(lv, legs, opts))
+		domains_warn_shared(lv->vg, lv->lv);
+	domains_count_arrays(false);
+	return true;
+}
+
+int spread_confine(const struct vg_lv *lv, struct opts *opts)
+{
+	const struct args *domains;
+	struct legs legs;
+	int r;
+
+	if (!lv->is_mirror || lv->is_moving_plain || lv->lock != VG_LOCK_DLM)
+		return 0;
+	domains = domains_load(lv->vg, opts);
+	if (!domains || (!domains->count && !domains_arrays() && !lv->is_moving))
+		return domains ? 0 : -EIO;
+	if (domains->count)
+		cling_tags_set(opts, domains);
+	r = legs_read(lv, opts, &legs) == STOCK_OK ? 0 : -EIO;
+	if (!r && lv->is_moving)
+		legs_add_destination(lv, opts, &legs);
+	if (!r && !extension_confine(lv, &legs, opts))
+		r = -ENOSPC;
+	legs_free(&legs);
+	return r;
+}
+
+int spread_refuse(const struct vg_lv *lv, const struct opts *opts, int r)
+{
+	if (r != -ENOSPC)
+		return STOCK_FAILED;
+	(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure domain. Add a "
+		      "PV to the domain that is full; " DOMAINS_OVERRIDE ".\n", lv->vg, lv->lv);
+	policy_explain_snapshots(lv, opts);
+	return STOCK_FAILED;
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * cmlvm_spread.h - keeps the legs of a new or extended mirror in separate failure domains, or if
+ * possible on separate arrays. Nothing changes with the policy "anywhere".
+ */
+#ifndef CMLVM_SPREAD_H
+#define CMLVM_SPREAD_H
+
+#include "lib/edit/mir_spread.h"
+#include "tools/cmlvm/cli/cmlvm_vg.h"
+
+/* mir_edit_spread() of a mirror that LVM has just allocated, with the rest of @request set. */
+int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_request request,
+	       const char *text, char **edited, struct cm_errmsg *err);
+
+/*
+ * Adds to @opts the --alloc and --config that confine the extension of @lv. Returns 0; -ENOSPC,
+ * silently, if two legs would share a domain; or -EIO after a message.
+ */
+int spread_confine(const struct vg_lv *lv, struct opts *opts);
+/* Explains such an error @r, and returns an exit code. */
+int spread_refuse(const struct vg_lv *lv, const struct opts *opts, int r);
+
+#endif
