@@ -31,27 +31,32 @@ const struct dm_config_node *mir_src_vg(const struct dm_config_tree *tree, const
 	return mir_src_child(&top, vg_name);
 }
 
-int mir_src_open(struct mir_src *src, const struct dm_config_tree *tree)
+int mir_src_find(struct mir_src *src, const struct dm_config_tree *tree)
 {
-	uint64_t extent_sect;
-	int r;
-
-	src->vg = mir_src_vg(tree, src->vg_name);
+	src->vg = tree ? mir_src_vg(tree, src->vg_name) : NULL;
 	if (!src->vg) {
 		cm_err_set(src->err, "no volume group %s in the metadata read", src->vg_name);
 		return -ENOENT;
 	}
 	src->lvs = mir_src_child(src->vg, "logical_volumes");
 	src->pvs = mir_src_child(src->vg, "physical_volumes");
-	if (!src->lvs) {
+	if (src->pvs)
+		return 0;
+	cm_err_set(src->err, "metadata of volume group %s lists no physical volumes", src->vg_name);
+	return -EBADMSG;
+}
+
+int mir_src_open(struct mir_src *src, const struct dm_config_tree *tree)
+{
+	uint64_t extent_sect;
+	int r = mir_src_find(src, tree);
+
+	if (src->vg && !src->lvs) {
 		cm_err_set(src->err, "no logical volumes in volume group %s", src->vg_name);
 		return -ENOENT;
 	}
-	if (!src->pvs) {
-		cm_err_set(src->err, "metadata of volume group %s lists no physical volumes",
-			   src->vg_name);
-		return -EBADMSG;
-	}
+	if (r)
+		return r;
 	r = mir_src_u64(src, src->vg, "extent_size", &extent_sect);
 	if (!r)
 		r = mir_src_uuid(src, src->vg, src->vg_uuid);

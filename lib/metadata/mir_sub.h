@@ -24,7 +24,9 @@ struct mir_src {
 	bool may_be_plain;		/* an LV that is no mirror will do */
 };
 
-/* Find the VG and its sections. 0, -ENOENT, -EBADMSG, with src->err. */
+/* Find the VG and its sections. @tree may be NULL. 0, -ENOENT, -EBADMSG, with src->err. */
+int mir_src_find(struct mir_src *src, const struct dm_config_tree *tree) CM_MUST_CHECK;
+/* The same for a VG that must have LVs. This also reads its UUID and its extent size. */
 int mir_src_open(struct mir_src *src, const struct dm_config_tree *tree) CM_MUST_CHECK;
 
 /* The section of VG @vg_name; NULL when there is none. */

@@ -232,11 +232,10 @@ static int ranks_read(const struct run *run, const char *text, struct cm_errmsg 
 	struct pv_rank_request request = { .arrays = arrays };
 	struct mir *mir = extended_read(run);
 	const enum pv_rank *rank = NULL;
-	struct mir_src src = { .vg = tree ? mir_src_vg(tree, shadow.vg_name) : NULL };
+	struct mir_src src = { .vg_name = shadow.vg_name };
 
 	pv_rank_request_grow(&request, mir);
-	src.pvs = src.vg ? mir_src_child(src.vg, "physical_volumes") : NULL;
-	if (src.pvs) {
+	if (!mir_src_find(&src, tree)) {
 		src.mem = tree->mem;
 		rank = pv_ranks_read(&src, &request);
 	}

@@ -249,6 +249,15 @@ const struct lv_node *lv_store_next(const struct lv_node *origin, const struct l
 	return lv_child(tie, LV_ROLE_STORE);
 }
 
+const struct lv_node *lv_mirrored_store_next(const struct lv_node *origin,
+					     const struct lv_node *store)
+{
+	do
+		store = lv_store_next(origin, store);
+	while (store && store->type != &lv_type_mirror);
+	return store;
+}
+
 bool lv_has_tag(const struct lv_node *lv, const char *tag)
 {
 	return lv && mir_src_has_word(lv->section, "tags", tag);

@@ -64,6 +64,9 @@ bool lv_is_merging(const struct lv_node *lv);
 const struct lv_node *lv_store_next(const struct lv_node *origin, const struct lv_node *store);
 #define for_each_lv_store(at, origin) \
 	for (const struct lv_node *(at) = NULL; ((at) = lv_store_next(origin, at));)
+/* Returns the next mirrored one after @store, or with NULL the first; NULL if there is none. */
+const struct lv_node *lv_mirrored_store_next(const struct lv_node *origin,
+					     const struct lv_node *store);
 
 bool lv_has_tag(const struct lv_node *lv, const char *tag);
 /* What follows @prefix in its first tag that begins so, or NULL. */

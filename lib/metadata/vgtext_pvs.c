@@ -46,22 +46,6 @@ static int pvs_fill(struct mir_src *src, struct vgtext_pvs *pvs)
 	return 0;
 }
 
-static int pvs_find(struct mir_src *src, const struct dm_config_tree *tree)
-{
-	src->vg = mir_src_vg(tree, src->vg_name);
-	if (!src->vg) {
-		cm_err_set(src->err, "no volume group %s in the metadata read", src->vg_name);
-		return -ENOENT;
-	}
-	src->pvs = mir_src_child(src->vg, "physical_volumes");
-	if (!src->pvs) {
-		cm_err_set(src->err, "metadata of volume group %s lists no physical volumes",
-			   src->vg_name);
-		return -EBADMSG;
-	}
-	return 0;
-}
-
 int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pvs **out,
 			 struct cm_errmsg *err)
 {
@@ -82,7 +66,7 @@ int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pv
 	if (pvs && pvs->layered)
 		pvs->merging = store_merges_list(text, src.mem);
 	if (pvs && pvs->merging)
-		r = pvs_find(&src, tree);
+		r = mir_src_find(&src, tree);
 	if (!r) {
 		pvs->has_lv_limit = dm_config_find_int64(src.vg->child, "max_lv", 0);
 		r = pvs_fill(&src, pvs);

@@ -380,14 +380,6 @@ static void snapshots_invalidate(struct planner *p, const struct mir *mir,
 	}
 }
 
-static bool has_mirrored_store(const struct lv_node *lv)
-{
-	for_each_lv_store(store, lv)
-		if (store->type == &lv_type_mirror)
-			return true;
-	return false;
-}
-
 static void lv_plan(struct planner *p, const struct lv_node *node)
 {
 	const struct dm_config_node *lv = node->section;
@@ -403,7 +395,7 @@ static void lv_plan(struct planner *p, const struct lv_node *node)
 
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
 		is_marked |= tagged_leg(tag) != NULL;
-	if (!is_marked && !may_add && !may_be_old && !has_mirrored_store(node) &&
+	if (!is_marked && !may_add && !may_be_old && !lv_mirrored_store_next(node, NULL) &&
 	    !(running && (running->stale || running->added || running->has_failed_move)))
 		return;
 	r = mir_any_from_tree(p->tree, p->in->vg_name, lv->key, &mir, p->src.err);
@@ -534,7 +526,6 @@ static void vg_plan(struct planner *p)
 {
 	const char *lock_args = dm_config_find_str(p->src.vg->child, "lock_args", NULL);
 
-	p->src.lvs = mir_src_child(p->src.vg, "logical_volumes");
 	p->plan->lock_args = lock_args ? format(p, "%s", lock_args) : NULL;
 	for_each_lv(lv, p->src.graph) {
 		if (p->error)
@@ -561,9 +552,8 @@ int stale_plan_make(const struct stale_input *input, struct stale_plan *plan,
 
 	*plan = (struct stale_plan){ .mem = dm_pool_create("stale marks", 4096) };
 	p.src = (struct mir_src){ .vg_name = input->vg_name, .err = err, .mem = plan->mem };
-	p.src.vg = tree ? mir_src_vg(tree, input->vg_name) : NULL;
-	p.src.pvs = p.src.vg ? mir_src_child(p.src.vg, "physical_volumes") : NULL;
-	p.src.graph = p.src.pvs ? vg_graph_of(tree, input->vg_name) : NULL;
+	if (!mir_src_find(&p.src, tree))
+		p.src.graph = vg_graph_of(tree, input->vg_name);
 	if (plan->mem)	/* the extra entry is for pv_index() of an unknown PV */
 		p.use = dm_pool_zalloc(plan->mem, (input->pvs->count + 1) * sizeof(*p.use));
 	if (!p.use) {

@@ -234,11 +234,10 @@ static bool vg_scan(struct scan *s)
 int vg_survey_from_tree(const struct dm_config_tree *tree, const char *vg_name,
 			struct vg_survey *survey, struct cm_errmsg *err)
 {
-	struct scan s = { .src.vg = mir_src_vg(tree, vg_name) };
+	struct scan s = { .src.vg_name = vg_name };
 	bool is_ok;
 
-	s.src.pvs = s.src.vg ? mir_src_child(s.src.vg, "physical_volumes") : NULL;
-	if (!s.src.pvs || !count_of(s.src.vg, "extent_size")) {
+	if (mir_src_find(&s.src, tree) || !count_of(s.src.vg, "extent_size")) {
 		cm_err_set(err, "no valid metadata of volume group %s", vg_name);
 		return s.src.vg ? -EBADMSG : -ENOENT;
 	}

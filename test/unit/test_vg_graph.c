@@ -77,6 +77,22 @@ static void test_mirror_with_snapshots(void)
 	OK(vg_graph_of(tree, "v") == graph && !vg_graph_of(tree, "w"), "it is built once");
 }
 
+static void test_mirrored_stores(void)
+{
+	const struct vg_graph *graph = parse(VG(
+		SHOWN("o", ON("pv0")) HIDDEN("a", ON("pv0")) HIDDEN("b", MIRROR("leg"))
+		HIDDEN("leg0", ON("pv0")) HIDDEN("leg1", ON("pv1")) HIDDEN("c", ON("pv0"))
+		SHOWN("snapshot0", TIE("o", "cow_store", "a"))
+		SHOWN("snapshot1", TIE("o", "cow_store", "b"))
+		SHOWN("snapshot2", TIE("o", "cow_store", "c"))));
+	const struct lv_node *origin = vg_graph_find(graph, "o");
+	const struct lv_node *first = lv_mirrored_store_next(origin, NULL);
+
+	IS_STR(name_of(first), "b", "the mirrored store of an origin");
+	OK(!lv_mirrored_store_next(origin, first), "linear stores are left out");
+	OK(!lv_mirrored_store_next(NULL, NULL), "a missing origin has none");
+}
+
 static void test_other_types(void)
 {
 	const struct vg_graph *graph = parse(VG(
@@ -134,6 +150,7 @@ static void test_areas(void)
 int main(void)
 {
 	test_mirror_with_snapshots();
+	test_mirrored_stores();
 	test_other_types();
 	test_damage();
 	test_areas();

@@ -126,17 +126,14 @@ static int mirror_add(struct inventory_mirror **end, struct mir_src *src,
 static int tree_add(struct inventory *inventory, const struct dm_config_tree *tree, const char *vg,
 		    struct cm_errmsg *err)
 {
-	struct mir_src src = { .vg_name = vg, .err = err, .mem = inventory->mem,
-			       .vg = mir_src_vg(tree, vg) };
+	struct mir_src src = { .vg_name = vg, .err = err, .mem = inventory->mem };
 	const struct dm_config_node *node;
 	int r;
 
-	src.pvs = src.vg ? mir_src_child(src.vg, "physical_volumes") : NULL;
-	if (!src.pvs || strcmp(dm_config_find_str(src.vg->child, "lock_type", ""), "dlm") != 0) {
+	if (mir_src_find(&src, tree) || !mir_src_has_word(src.vg, "lock_type", "dlm")) {
 		cm_err_set(err, "%s is not a volume group with DLM locks", vg);
 		return -EINVAL;
 	}
-	src.lvs = mir_src_child(src.vg, "logical_volumes");
 	src.graph = vg_graph_of(tree, vg);
 	if (!src.graph)
 		return -ENOMEM;

@@ -14,9 +14,9 @@
 static bool copy_has_tag(const struct metadata_copy *copy, const char *vg_name, const char *tag)
 {
 	struct dm_config_tree *tree = copy->text ? metadata_parse_head(copy->text) : NULL;
-	const struct dm_config_node *vg = tree ? mir_src_vg(tree, vg_name) : NULL;
-	const struct mir_src src = { .pvs = vg ? mir_src_child(vg, "physical_volumes") : NULL };
-	const struct dm_config_node *pv = src.pvs ? mir_src_pv(&src, copy->uuid) : NULL;
+	struct mir_src src = { .vg_name = vg_name };
+	const struct dm_config_node *pv =
+		mir_src_find(&src, tree) ? NULL : mir_src_pv(&src, copy->uuid);
 	bool has_it = pv && mir_src_has_word(pv, "tags", tag);
 
 	if (tree)

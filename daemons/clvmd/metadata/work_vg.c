@@ -191,22 +191,17 @@ int work_vg_run(const struct work_command *command, struct cm_errmsg *err)
 	return r;
 }
 
-int work_vg_scan_as_command(const struct work *w, char **text, struct cm_errmsg *err)
-{
-	char *option[LVM_CMD_OPTIONS_MAX + 1] = { NULL }, *rest = (char *)w->words;
-	int r = record_dir_create(err);
-
-	for (size_t i = 0; i < LVM_CMD_OPTIONS_MAX && rest && *rest; i++)
-		option[i] = strsep(&rest, "\f");
-	return r ? r : lvm_cmd_vg_scan(RECORD_DIR, w->vg, option, WORK_TEXT_WAIT_S, text, NULL,
-				       err);
-}
-
 int work_vg_read_as_command(const struct work *w, char **text, struct cm_errmsg *err)
 {
+	char *option[LVM_CMD_OPTIONS_MAX + 1] = { NULL }, *rest = (char *)w->words;
 	/* The command may have left out a device because it hangs. */
-	bool selects = w->words && (strstr(w->words, "--devices") || strstr(w->words, "filter"));
+	bool selects = rest && (strstr(rest, "--devices") || strstr(rest, "filter"));
 
 	*text = selects ? NULL : metadata_cache_get(w->vg, NULL);
-	return *text ? 0 : work_vg_scan_as_command(w, text, err);
+	if (*text)
+		return 0;
+	for (size_t i = 0; i < LVM_CMD_OPTIONS_MAX && rest && *rest; i++)
+		option[i] = strsep(&rest, "\f");
+	return record_dir_create(err) ?:
+	       lvm_cmd_vg_scan(RECORD_DIR, w->vg, option, WORK_TEXT_WAIT_S, text, NULL, err);
 }

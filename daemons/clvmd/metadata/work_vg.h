@@ -30,9 +30,10 @@ bool work_vg_may_reduce(const char *words);
 /* A stock command that touches neither devices nor locks. In this process: what a trial has read
  * and linked is there when writers wait for the command itself. -E2BIG, or as lvm_here_run(). */
 int work_vg_run(const struct work_command *command, struct cm_errmsg *err) CM_MUST_CHECK;
-/* Reads the VG with the device options of a command of cmlvm, which it takes out of w->words. */
-int work_vg_scan_as_command(const struct work *w, char **text, struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same, but from metadata_cache.h where those options allow it. */
+/*
+ * Reads the VG with the device options of a command of cmlvm, which it takes out of w->words. It
+ * uses metadata_cache.h where those options allow it.
+ */
 int work_vg_read_as_command(const struct work *w, char **text, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif
