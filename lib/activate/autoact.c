@@ -12,6 +12,7 @@
 
 #include "lib/device/dmdev.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/lvm/lvm_config.h"
 
 /* One call per key: lvmconfig ends with an error when a key is not set, which is the usual case. */
 static int text_read(char **text, struct cm_errmsg *err)
@@ -112,12 +113,9 @@ static bool list_matches(const struct dm_config_node *list, const struct mir *mi
 
 bool autoact_is_read_only(const struct autoact_lists *lists, const struct mir *mir)
 {
-	struct dm_config_tree *tree = dm_config_from_string(lists->text);
-	bool is_it = list_matches(list_find(tree, AUTOACT_READ_ONLY_LIST), mir, &lists->host);
+	CONFIG_AUTO *tree = dm_config_from_string(lists->text);
 
-	if (tree)
-		dm_config_destroy(tree);
-	return is_it;
+	return list_matches(list_find(tree, AUTOACT_READ_ONLY_LIST), mir, &lists->host);
 }
 
 int autoact_made_read_only(const struct mir *mir, bool *is_listed, struct cm_errmsg *err)
@@ -149,7 +147,7 @@ int autoact_made_read_only(const struct mir *mir, bool *is_listed, struct cm_err
 bool autoact_allows(const struct autoact_lists *lists, const char *key, const struct mir *mir,
 		    struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree = dm_config_from_string(lists->text);
+	CONFIG_AUTO *tree = dm_config_from_string(lists->text);
 	const struct dm_config_node *node = list_find(tree, key);
 	bool is_allowed = !node || list_matches(node, mir, &lists->host);
 
@@ -163,7 +161,5 @@ bool autoact_allows(const struct autoact_lists *lists, const char *key, const st
 			   "%s/%s has none of this host's tags, and there is no activation/%s",
 			   mir->vg_name, mir->lv_name, key);
 	}
-	if (tree)
-		dm_config_destroy(tree);
 	return is_allowed;
 }

@@ -9,6 +9,8 @@
 
 #include <libdevmapper.h>
 
+#include "lib/lvm/lvm_config.h"
+
 #define FILE_BYTES_MAX	(1u << 20)
 #define PATH_BYTES	512
 
@@ -71,16 +73,13 @@ static int tags_take(const struct dm_config_tree *tree, const char *hostname,
 int hosttags_add(const char *text, const char *hostname, struct hosttags *tags,
 		 struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree = dm_config_from_string(text);
-	int r;
+	CONFIG_AUTO *tree = dm_config_from_string(text);
 
 	if (!tree) {
 		cm_err_set(err, "--config cannot be parsed");
 		return -EBADMSG;
 	}
-	r = tags_take(tree, hostname, tags, err);
-	dm_config_destroy(tree);
-	return r;
+	return tags_take(tree, hostname, tags, err);
 }
 
 static int file_read(const char *path, char **text, struct cm_errmsg *err)

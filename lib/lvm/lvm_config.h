@@ -9,6 +9,15 @@
 #include "base/assert.h"
 #include "base/err.h"
 
+/* Declares a pointer to a tree, or NULL, that is destroyed at the end of its block. */
+#define CONFIG_AUTO [[gnu::cleanup(config_destroy)]] struct dm_config_tree
+
+static inline void config_destroy(struct dm_config_tree **tree)
+{
+	if (*tree)
+		dm_config_destroy(*tree);
+}
+
 /*
  * Read the defaults, the configuration files and @override (the value of a --config, or NULL),
  * merged by LVM. Returns 0 and *@tree (dm_config_destroy()); -ENOMEM, -EBADMSG or an error of

@@ -21,13 +21,11 @@ static size_t unconfirmed_len(const char *text)
 
 static uint64_t time_of(const char *text)
 {
-	struct dm_config_tree *tree = metadata_parse(text);
+	CONFIG_AUTO *tree = metadata_parse(text);
 	uint64_t time_s = 0;
 
-	if (!tree)
-		return 0;
-	(void)dm_config_get_uint64(tree->root, "creation_time", &time_s);
-	dm_config_destroy(tree);
+	if (tree)
+		(void)dm_config_get_uint64(tree->root, "creation_time", &time_s);
 	return time_s;
 }
 

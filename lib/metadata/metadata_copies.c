@@ -169,12 +169,10 @@ static uint64_t section_hash(const struct dm_config_node *section, uint64_t path
 
 uint64_t metadata_content_hash(const char *text, const char *vg_name)
 {
-	struct dm_config_tree *tree = metadata_parse(text);
+	CONFIG_AUTO *tree = metadata_parse(text);
 	const struct dm_config_node *vg = tree ? mir_src_vg(tree, vg_name) : NULL;
 	uint64_t hash = vg ? section_hash(vg, 0) : cm_hash64(0, text, strlen(text));
 
-	if (tree)
-		dm_config_destroy(tree);
 	return hash | 1U;
 }
 

@@ -57,10 +57,7 @@ char *metadata_print(struct dm_config_tree *tree, bool with_layers)
 
 char *metadata_reprint(const char *text, bool with_layers)
 {
-	struct dm_config_tree *tree = metadata_parse(text);
-	char *printed = tree ? metadata_print(tree, with_layers) : NULL;
+	CONFIG_AUTO *tree = metadata_parse(text);
 
-	if (tree)
-		dm_config_destroy(tree);
-	return printed;
+	return tree ? metadata_print(tree, with_layers) : NULL;
 }

@@ -4,12 +4,12 @@
  *
  * dm_config_from_string() merges repeated sections, which is quadratic in the number of LVs. LVM
  * writes none, and skips that step too. Both parsers return NULL or a tree for
- * dm_config_destroy().
+ * dm_config_destroy() or CONFIG_AUTO.
  */
 #ifndef CM_MIRROR_METADATA_PARSE_H
 #define CM_MIRROR_METADATA_PARSE_H
 
-#include <libdevmapper.h>
+#include "lib/lvm/lvm_config.h"
 
 struct dm_config_tree *metadata_parse(const char *text);
 /* The VG's own values and its PVs. The LVs may be left out. */

@@ -121,14 +121,12 @@ const char *mir_name_in_tree(const struct dm_config_tree *tree, const char *vg_n
 int mir_name_from_text(const char *text, const char *vg_name, const char *lv_uuid, char *lv_name,
 		       size_t size_bytes)
 {
-	struct dm_config_tree *tree = metadata_parse(text);
+	CONFIG_AUTO *tree = metadata_parse(text);
 	const char *name = tree ? mir_name_in_tree(tree, vg_name, lv_uuid) : NULL;
 	int r = !name ? -ENOENT : strlen(name) < size_bytes ? 0 : -ENAMETOOLONG;
 
 	if (!r)
 		memcpy(lv_name, name, strlen(name) + 1);
-	if (tree)
-		dm_config_destroy(tree);
 	return r;
 }
 

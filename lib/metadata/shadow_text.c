@@ -240,7 +240,7 @@ static const char *misplaced_find(const char *text, const struct dm_config_node 
 int shadow_text_check(const char *before, const char *after, const char *vg_name,
 		      const struct vgtext_pvs *pvs, struct cm_errmsg *err)
 {
-	struct dm_config_tree *old = metadata_parse(before), *new = metadata_parse(after);
+	CONFIG_AUTO *old = metadata_parse(before), *new = metadata_parse(after);
 	const struct dm_config_node *old_vg = old ? mir_src_vg(old, vg_name) : NULL;
 	const struct dm_config_node *new_vg = new ? mir_src_vg(new, vg_name) : NULL;
 	int r = old_vg && new_vg ? 0 : -EBADMSG;
@@ -253,9 +253,5 @@ int shadow_text_check(const char *before, const char *after, const char *vg_name
 			   "or offline PV. Add a PV, or name the PVs to use.", vg_name, lv);
 		r = -ENOSPC;
 	}
-	if (old)
-		dm_config_destroy(old);
-	if (new)
-		dm_config_destroy(new);
 	return r;
 }

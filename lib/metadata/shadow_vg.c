@@ -227,7 +227,7 @@ static struct mir *extended_read(const struct run *run)
 /* @text has this node's device names and missing PVs. */
 static int ranks_read(const struct run *run, const char *text, struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree = metadata_parse_head(text);
+	CONFIG_AUTO *tree = metadata_parse_head(text);
 	struct pv_arrays *arrays = pv_arrays_read(text, shadow.vg_name);
 	struct pv_rank_request request = { .arrays = arrays };
 	struct mir *mir = extended_read(run);
@@ -244,8 +244,6 @@ static int ranks_read(const struct run *run, const char *text, struct cm_errmsg 
 	cm_err_set(err, "the metadata of volume group %s cannot be parsed", shadow.vg_name);
 	mir_free(mir);
 	free(arrays);
-	if (tree)
-		dm_config_destroy(tree);
 	return rank ? 0 : -EBADMSG;
 }
 
@@ -400,7 +398,7 @@ static int commit(const struct run *run, lvm_message_fn *message, struct cm_errm
 {
 	const struct shadow_command *command = &run->command;
 	const char *name = command->word[0];
-	struct dm_config_tree *config = NULL;
+	CONFIG_AUTO *config = NULL;
 	int r = 0;
 
 	if (!shadow_command_option(command, "--autobackup=n"))
@@ -414,8 +412,6 @@ static int commit(const struct run *run, lvm_message_fn *message, struct cm_errm
 		cm_err_wrap(err, "WARNING");
 		message(LVM2_LOG_PRINT, err->text);
 	}
-	if (config)
-		dm_config_destroy(config);
 	return r;
 }
 
@@ -440,16 +436,13 @@ static char *store_text(const struct run *run, const char *text, bool is_real)
 {
 	const char *merging = merging_store_extended(shadow.real, run->command.word,
 						     run->command.count);
-	struct dm_config_tree *tree = metadata_parse(text);
-	char *printed;
+	CONFIG_AUTO *tree = metadata_parse(text);
 
 	if (!tree)
 		return NULL;
 	if (merging)
 		store_merge_set(tree, merging, is_real);
-	printed = metadata_print(tree, is_real);
-	dm_config_destroy(tree);
-	return printed;
+	return metadata_print(tree, is_real);
 }
 
 /* The command sees the store without layer or merge. LVM then validates and formats the result. */

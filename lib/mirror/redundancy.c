@@ -97,7 +97,7 @@ static void trees_compare(const char *vg, const struct dm_config_tree *before,
 void redundancy_compare(const char *vg, const char *before, const char *after,
 			redundancy_retag_fn *fn, void *ctx)
 {
-	struct dm_config_tree *old, *new;
+	CONFIG_AUTO *old = NULL, *new = NULL;
 
 	if (!metadata_has_missing_pv(before) && !metadata_has_missing_pv(after) &&
 	    !metadata_has_tag_prefix(before, REDUNDANCY_TAG))
@@ -106,10 +106,6 @@ void redundancy_compare(const char *vg, const char *before, const char *after,
 	new = metadata_parse(after);
 	if (old && new)
 		trees_compare(vg, old, new, fn, ctx);
-	if (old)
-		dm_config_destroy(old);
-	if (new)
-		dm_config_destroy(new);
 }
 
 static void uuid_append(struct redundancy *lv, const char *dashed)

@@ -547,7 +547,7 @@ static void vg_plan(struct planner *p)
 int stale_plan_make(const struct stale_input *input, struct stale_plan *plan,
 		    struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree = metadata_parse(input->text);
+	CONFIG_AUTO *tree = metadata_parse(input->text);
 	struct planner p = { .in = input, .tree = tree, .plan = plan, .tail = &plan->first };
 
 	*plan = (struct stale_plan){ .mem = dm_pool_create("stale marks", 4096) };
@@ -564,8 +564,6 @@ int stale_plan_make(const struct stale_input *input, struct stale_plan *plan,
 	} else {
 		vg_plan(&p);
 	}
-	if (tree)
-		dm_config_destroy(tree);
 	return p.error;
 }
 

@@ -260,16 +260,13 @@ int vg_survey_from_tree(const struct dm_config_tree *tree, const char *vg_name,
 int vg_survey_from_text(const char *text, const char *vg_name, struct vg_survey *survey,
 			struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree = metadata_parse(text);
-	int r;
+	CONFIG_AUTO *tree = metadata_parse(text);
 
 	if (!tree) {
 		cm_err_set(err, "cannot parse the metadata of volume group %s", vg_name);
 		return -EBADMSG;
 	}
-	r = vg_survey_from_tree(tree, vg_name, survey, err);
-	dm_config_destroy(tree);
-	return r;
+	return vg_survey_from_tree(tree, vg_name, survey, err);
 }
 
 void vg_survey_free(struct vg_survey *survey)

@@ -19,9 +19,8 @@
 /* 0 if the metadata cannot be read. */
 static uint64_t seqno_read(const char *vg)
 {
-	struct dm_config_tree *tree;
+	CONFIG_AUTO *tree = NULL;
 	struct cm_errmsg ignored;
-	uint64_t seqno;
 	char *text, path[300];
 
 	if (inventory_text_read(vg, &text, &ignored))
@@ -31,9 +30,7 @@ static uint64_t seqno_read(const char *vg)
 	if (!tree)
 		return 0;
 	(void)snprintf(path, sizeof(path), "%s/seqno", vg);
-	seqno = (uint64_t)dm_config_tree_find_int64(tree, path, 0);
-	dm_config_destroy(tree);
-	return seqno;
+	return (uint64_t)dm_config_tree_find_int64(tree, path, 0);
 }
 
 static bool view_is_behind(const json_t *view, const char *vg, uint64_t seqno)

@@ -174,7 +174,7 @@ int inventory_text_read(const char *vg, char **text, struct cm_errmsg *err)
 
 int inventory_add_vg(struct inventory *inventory, const char *vg, struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree;
+	CONFIG_AUTO *tree = NULL;
 	char *text = NULL;
 	int r = inventory_text_read(vg, &text, err);
 
@@ -188,8 +188,6 @@ int inventory_add_vg(struct inventory *inventory, const char *vg, struct cm_errm
 	r = tree && inventory->mem ? tree_add(inventory, tree, vg, err) : -ENOMEM;
 	if (r == -ENOMEM)
 		cm_err_set(err, "out of memory");
-	if (tree)
-		dm_config_destroy(tree);
 	free(text);
 	return r;
 }

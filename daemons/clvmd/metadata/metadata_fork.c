@@ -35,7 +35,7 @@ static void copy_save(const char *vg, const struct metadata_copy *copy)
 static void alarms_raise(const char *vg_name, const struct metadata_copy *copy, const char *problem,
 			 const char *remedy)
 {
-	struct dm_config_tree *tree = metadata_parse(copy->text);
+	CONFIG_AUTO *tree = metadata_parse(copy->text);
 	const struct dm_config_node *vg = tree ? mir_src_vg(tree, vg_name) : NULL;
 	const struct dm_config_node *lvs = vg ? mir_src_child(vg, "logical_volumes") : NULL;
 	uint64_t seed = cm_hash64(0, vg_name, strlen(vg_name) + 1);
@@ -49,8 +49,6 @@ static void alarms_raise(const char *vg_name, const struct metadata_copy *copy, 
 			(void)alarm_raise(ALARM_METADATA_FORKED, key, vg_name, lv->key, problem,
 					  remedy);
 	}
-	if (tree)
-		dm_config_destroy(tree);
 	copy_save(vg_name, copy);
 }
 

@@ -13,15 +13,12 @@
 
 static bool copy_has_tag(const struct metadata_copy *copy, const char *vg_name, const char *tag)
 {
-	struct dm_config_tree *tree = copy->text ? metadata_parse_head(copy->text) : NULL;
+	CONFIG_AUTO *tree = copy->text ? metadata_parse_head(copy->text) : NULL;
 	struct mir_src src = { .vg_name = vg_name };
 	const struct dm_config_node *pv =
 		mir_src_find(&src, tree) ? NULL : mir_src_pv(&src, copy->uuid);
-	bool has_it = pv && mir_src_has_word(pv, "tags", tag);
 
-	if (tree)
-		dm_config_destroy(tree);
-	return has_it;
+	return pv && mir_src_has_word(pv, "tags", tag);
 }
 
 static const struct metadata_copy *newest_tagged(const struct metadata_view *view, const char *tag)
@@ -54,18 +51,14 @@ static const struct metadata_copy *copy_find(const struct metadata_view *view, c
 
 static int vg_hold(struct work *w, const struct metadata_view *view, struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree = view->newest ? metadata_parse_head(view->newest->text) : NULL;
+	CONFIG_AUTO *tree = view->newest ? metadata_parse_head(view->newest->text) : NULL;
 	const struct dm_config_node *vg = tree ? mir_src_vg(tree, w->vg) : NULL;
 	const char *lock_args = vg ? dm_config_find_str(vg->child, "lock_args", NULL) : NULL;
-	int r = -EINVAL;
 
 	if (lock_args)
-		r = work_vg_hold(w, lock_args, COMMIT_FORCED, err);
-	else
-		cm_err_set(err, "%s is not a shared volume group", w->vg);
-	if (tree)
-		dm_config_destroy(tree);
-	return r;
+		return work_vg_hold(w, lock_args, COMMIT_FORCED, err);
+	cm_err_set(err, "%s is not a shared volume group", w->vg);
+	return -EINVAL;
 }
 
 /* An active LV may have its table from the copy that is discarded. */

@@ -128,7 +128,7 @@ static bool listing_is_outdated(const struct model_lv *lv)
 {
 	struct metadata_copies copies = { .vg_name = lv->vg->name, .vg_uuid = lv->vg->uuid };
 	const struct metadata_copy *newest;
-	struct dm_config_tree *tree = NULL;
+	CONFIG_AUTO *tree = NULL;
 	struct cm_errmsg ignored;
 	struct mir *mir = NULL;
 	bool is_outdated;
@@ -140,8 +140,6 @@ static bool listing_is_outdated(const struct model_lv *lv)
 	is_outdated = tree && !mirror_find(lv, tree, &mir, &ignored) && !mir->merging &&
 		      !has_legs_to_heal(lv, mir, &copies);
 	mir_free(mir);
-	if (tree)
-		dm_config_destroy(tree);
 	metadata_copies_free(&copies);
 	return is_outdated;
 }

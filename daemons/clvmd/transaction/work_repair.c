@@ -17,7 +17,7 @@
 /* What switches off lvm's own repairs switches off ours. */
 static int check_monitoring(struct cm_errmsg *err)
 {
-	struct dm_config_tree *config;
+	CONFIG_AUTO *config = NULL;
 	int r = lvm_config_read(NULL, &config, err);
 
 	if (r)
@@ -26,7 +26,6 @@ static int check_monitoring(struct cm_errmsg *err)
 		cm_err_set(err, "activation/monitoring is 0 in lvm.conf");
 		r = -EPERM;
 	}
-	dm_config_destroy(config);
 	return r;
 }
 

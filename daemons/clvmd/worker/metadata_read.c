@@ -47,7 +47,7 @@ struct request {
 /* A command that holds the VG lock may be about to commit. Then LVM has to wait for it. */
 static bool is_unlocked(const char *vg, const char *text)
 {
-	struct dm_config_tree *tree = metadata_parse_head(text);
+	CONFIG_AUTO *tree = metadata_parse_head(text);
 	const struct dm_config_node *node = tree ? mir_src_vg(tree, vg) : NULL;
 	const char *args = node ? dm_config_find_str(node->child, "lock_args", NULL) : NULL;
 	struct cm_errmsg ignored;
@@ -55,8 +55,6 @@ static bool is_unlocked(const char *vg, const char *text)
 
 	if (!r)
 		lvmlockd_vg_release(vg, args, fd);
-	if (tree)
-		dm_config_destroy(tree);
 	return !r;
 }
 
