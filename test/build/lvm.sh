@@ -16,9 +16,9 @@ export PATH=$dir/sbin:$PATH HOME=$dir LVM_SYSTEM_DIR=$dir LVM_SUPPRESS_FD_WARNIN
 compile() {
 	${CC:-cc} -D_GNU_SOURCE -DCM_SBIN_DIR="\"$dir/sbin\"" -DLVM_PATH="\"$plain\"" -I"$src" "$@"
 }
-shared=("$src"/lib/lvm/{guarded_io,hung_devices,lvm_plain,preload}.c
-	"$src"/base/{assert,block_path,busy_node,clock,fds,file,pool,process,sysfs,timed_call}.c
-	"-DCM_RUN_DIR=\"$PWD\"")
+make_value() { make -s -C "$build/tools" --eval "show: ; @echo $1" show; }
+read -ra shared <<< "$(make_value "\$(PRELOAD_SOURCES)") lib/lvm/lvm_plain.c"
+shared=("${shared[@]/#/$src/}" "-DCM_RUN_DIR=\"$PWD\"")
 compile -o sbin/lvm.cmirror "$src"/tools/lvm/*.c "${shared[@]}"
 compile -o lib/cmirror/lvm-shell.so -shared -fPIC -fvisibility=hidden \
 	"$src"/tools/lvm/{preload/*,dispatch,command_line}.c "${shared[@]}"
@@ -43,7 +43,7 @@ is_as_plain() { is "lvm $* is LVM's" "$(result lvm "$@")" "$(result "$plain" "$@
 help='lvremove - Remove'
 
 unlinked='lvpoll pvresize vgexport vgmerge vgmknodes vgrename'
-links=$(make -s -C "$build/tools" --eval "show: ; @echo \$(sort \$(CMLVM_LINKS) $unlinked)" show)
+links=$(make_value "\$(sort \$(CMLVM_LINKS) $unlinked)")
 is 'exactly the changing commands go to cmlvm' "$(
 	for command in $(lvm help 2>&1 | awk '/^  [a-z]+ /{ print $1 }'); do
 		lvm "$command" --help 2>&1
