@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/args.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/metadata/checkpoint_peers.h"
 #include "daemons/clvmd/metadata/metadata_fork.h"
@@ -230,31 +231,18 @@ static int rollbacks_tag_directly(struct metadata_view *view, struct cm_errmsg *
 static int rollbacks_tag_by_lvm(struct metadata_view *view, struct cm_errmsg *err)
 {
 	static char devices[PVLIST_BYTES];
-	const char *const head[] = { "lvm", "vgchange", "--nolocking", "--devices", devices,
-				     view->vg };
-	char (*option)[128] = calloc(view->copies.count, sizeof(*option));
-	size_t count = CM_ARRAY_COUNT(head);
-	const char **argv = (const char **)calloc(count + view->copies.count + 1, sizeof(*argv));
-	int r = option && argv ? 0 : -ENOMEM;
+	ARGS_AUTO command = args_of("lvm", "vgchange", "--nolocking", "--devices");
+	int r = devices_list(view, NULL, devices, err);
 
-	cm_err_set(err, "out of memory");
-	if (!r)
-		r = devices_list(view, NULL, devices, err);
-	for (uint32_t i = 0; !r && i < view->copies.count; i++) {
-		const struct metadata_copy *copy = &view->copies.copy[i];
-
-		(void)snprintf(option[i], sizeof(*option), "--addtag=" STALE_TAG_ROLLBACK "%s",
-			       copy->uuid);
-		if (metadata_view_is_rolled_back(view, copy))
-			argv[count++] = option[i];
-	}
-	if (!r) {
-		memcpy((void *)argv, (const void *)head, sizeof(head));
-		r = lvm_cmd_run((char *const *)argv, COMMIT_WAIT_S, NULL, err);
-		commit_check_end(view);
-	}
-	free((void *)argv);
-	free(option);
+	if (r)
+		return r;
+	args_add_all(&command, devices, view->vg);
+	for (uint32_t i = 0; i < view->copies.count; i++)
+		if (metadata_view_is_rolled_back(view, &view->copies.copy[i]))
+			args_addf(&command, "--addtag=" STALE_TAG_ROLLBACK "%s",
+				  view->copies.copy[i].uuid);
+	r = lvm_cmd_run(command.word, COMMIT_WAIT_S, NULL, err);
+	commit_check_end(view);
 	return r;
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/args.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/worker/client_choice.h"
 #include "daemons/clvmd/worker/pin.h"
@@ -35,14 +36,10 @@ static struct {
 
 static int lvchange(const struct record *lv, const char *option, struct cm_errmsg *err)
 {
-	char name[2 * CVW_NAME_BYTES], *out = NULL;
-	char *const argv[] = { (char *)"lvm", (char *)"lvchange", (char *)option, name, NULL };
-	int r;
+	ARGS_AUTO command = args_of("lvm", "lvchange", option);
 
-	(void)snprintf(name, sizeof(name), "%s/%s", lv->vg, lv->lv);
-	r = lvm_cmd_run(argv, LVM_TIMEOUT_S, &out, err);
-	free(out);
-	return r;
+	args_addf(&command, "%s/%s", lv->vg, lv->lv);
+	return lvm_cmd_run(command.word, LVM_TIMEOUT_S, NULL, err);
 }
 
 static int refuse(const struct work *w, const char *reason, struct cm_errmsg *err)

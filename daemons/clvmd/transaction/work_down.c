@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/args.h"
 #include "daemons/clvmd/transaction/lv_checkpoint.h"
 #include "daemons/clvmd/transaction/lv_kind.h"
 #include "daemons/clvmd/transaction/transaction.h"
@@ -215,11 +216,10 @@ static int devices_remove(const char *dm_uuid, struct cm_errmsg *err)
 /* Its device and its lock belong to plain LVM. */
 static int former_mirror_deactivate(const struct work *w, struct cm_errmsg *err)
 {
-	char name[2 * CVW_NAME_BYTES];
-	char *const argv[] = { (char *)"lvm", (char *)"lvchange", (char *)"-an", name, NULL };
+	ARGS_AUTO command = args_of("lvm", "lvchange", "-an");
 
-	(void)snprintf(name, sizeof(name), "%s/%s", w->vg, w->lv);
-	return lvm_cmd_run(argv, WORK_TEXT_WAIT_S, NULL, err);
+	args_addf(&command, "%s/%s", w->vg, w->lv);
+	return lvm_cmd_run(command.word, WORK_TEXT_WAIT_S, NULL, err);
 }
 
 static int down_go(struct work *w, struct cm_errmsg *err)
