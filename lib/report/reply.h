@@ -43,6 +43,13 @@ int reply_ask_by(struct reply *reply, const char *path, const char *request, uin
 void reply_add(void *reply, const char *key, const char *value);
 void reply_add_number(struct reply *reply, const char *key, uint64_t number);
 void reply_free(struct reply *reply);
+/* Declares a reply that is freed at the end of its block. */
+#define REPLY_AUTO [[gnu::cleanup(reply_free)]] struct reply
+/* Visits the objects of one kind. */
+#define REPLY_EACH(at, reply, kind) \
+	for (const struct object *(at) = (reply)->object; (at) < (reply)->object + (reply)->count; \
+	     (at)++) \
+		if (object_is(at, kind))
 
 /* First value of @key, or "". */
 const char *object_get(const struct object *object, const char *key);

@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	uint64_t done, all;
 
 	for (line = strtok_r(text, "\n", &at); line; line = strtok_r(NULL, "\n", &at)) {
-		lv_row(&lvs, line);
+		line_take(&(struct row_reader){ LV_FIELDS, lv_row, &lvs }, line);
 		CM_ASSERT(!status_read(line, &done, &all) || done <= all);
 	}
 	for (size_t i = 0; i < lvs.count; i++) {

@@ -136,7 +136,7 @@ void metadata_back_up(const char *vg, const struct opts *opts)
 int new_log_write(const struct mir *mir, const char *text, enum log_start start,
 		  struct cm_errmsg *err)
 {
-	struct args words = ARGS_EMPTY;
+	struct args words = {};
 	int code;
 
 	args_addf(&words, "new-log=%d", start);

@@ -110,6 +110,16 @@ bool clvmd_has_several_nodes(const char *vg, const char *lv)
 	return clvmd_is_active(vg, lv);
 }
 
+bool clvmd_is_for_all_nodes(const char *vg, const char *lv)
+{
+	return clvmd_is_active(vg, lv);
+}
+
+int clvmd_status(struct reply *, struct cm_errmsg *)
+{
+	return -ECONNREFUSED;
+}
+
 bool clvmd_is_running(void)
 {
 	return true;

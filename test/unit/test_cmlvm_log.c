@@ -3,9 +3,7 @@
  * test_cmlvm_log.c - no log is ever made by the stock command: what lvconvert plans, passes on and
  * asks clvmd for when a live mirror is to get one, and how large it is.
  */
-#define reply clvmd_reply /* lib/report has one too */
 #include "tools/cmlvm/ops/cmlvm_clvmd.c" /* for the request alone */
-#undef reply
 
 #include "tools/cmlvm/types/mirror/cmlvm_convert.c"
 #include "tools/cmlvm/types/mirror/cmlvm_repair.c"

@@ -83,11 +83,11 @@ int ctl_client_call(const char *path, const char *request, int timeout_s,
 {
 	(void)path;
 	(void)timeout_s;
-	(void)line;
-	(void)ctx;
 	(void)err;
 	if (strcmp(request, "status") != 0)
 		trace_add(seen->actions, request);
+	else if (line)
+		line(ctx, "quorate", "1");
 	is_active |= !strncmp(request, "activate ", 9);
 	return 0;
 }
@@ -224,7 +224,7 @@ static bool is_accounted_for(const struct form *form, const char *name,
 static void test_option(const struct form *form, const struct opt_def *def,
 			const char *plain_actions)
 {
-	struct args words = ARGS_EMPTY;
+	struct args words = {};
 	struct opts opts;
 	const char *name;
 
@@ -246,7 +246,7 @@ static void test_option(const struct form *form, const struct opt_def *def,
 
 static void test_form(const struct form *form)
 {
-	struct args words = ARGS_EMPTY;
+	struct args words = {};
 	char *plain_actions;
 
 	args_split(&words, form->line, " ");
@@ -284,7 +284,7 @@ static void test_compatibility(void)
 	static const struct form form;
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
-		struct args words = ARGS_EMPTY;
+		struct args words = {};
 		const char *warning;
 		char *plain_actions;
 

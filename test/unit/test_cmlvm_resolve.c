@@ -33,7 +33,7 @@ static void test_names(void)
 
 static void test_pvs(void)
 {
-	struct args words = ARGS_EMPTY;
+	struct args words = {};
 
 	CM_ASSERT(!chdir("/dev"));
 	OK(resolve_pv_matches("./null:0-9", "/dev/null", ""), "a relative path with a range");

@@ -23,4 +23,10 @@ bool args_hold(const struct args *args, const char *word);
 char *cmlvm_strdup(const char *s);
 void *cmlvm_alloc(size_t count, size_t size_bytes);
 
+static inline void args_add_once(struct args *args, const char *word)
+{
+	if (!args_hold(args, word))
+		args_add(args, word);
+}
+
 #endif

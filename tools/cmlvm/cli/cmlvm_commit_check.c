@@ -32,8 +32,8 @@ static struct args known_vgs;
 void commit_check_note_lookup(const char *vg)
 {
 	has_failed_lookup |= !vg;
-	if (vg && !args_hold(&known_vgs, vg))
-		args_add(&known_vgs, vg);
+	if (vg)
+		args_add_once(&known_vgs, vg);
 }
 
 void commit_check_forget_failure(void)
@@ -48,7 +48,7 @@ void commit_check_expect_question(void)
 
 static char *check_arg_build(const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	size_t size = sizeof("words=");
 	char *arg, *end;
 
@@ -59,7 +59,6 @@ static char *check_arg_build(const struct opts *opts)
 	end = stpcpy(arg, "words=");
 	for (size_t i = 0; i < words.count; i++)
 		end = stpcpy(stpcpy(end, words.word[i]), "\f");
-	args_free(&words);
 	return arg;
 }
 

@@ -38,7 +38,7 @@ char *metadata_cached(const char *vg, const char *lv, const struct opts *opts)
 
 static char *lvm_read(const char *vg, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	char path[64], *text = NULL;
 
 	(void)mkdir(CM_RUN_DIR, 0700);
@@ -50,7 +50,6 @@ static char *lvm_read(const char *vg, const struct opts *opts)
 	for (int tries = 0; !text && tries < 2; tries++)	/* it can collide with a commit */
 		text = stock_run_quietly(&words) == STOCK_OK ? file_text(path) : NULL;
 	(void)unlink(path);
-	args_free(&words);
 	return text;
 }
 
@@ -206,7 +205,7 @@ void metadata_back_up(const char *vg, const struct opts *opts)
 
 int metadata_commit(const char *vg, const char *text, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	struct cm_errmsg err;
 	const char *command = transaction_stage(vg, text, &err);
 	int code;
@@ -222,7 +221,6 @@ int metadata_commit(const char *vg, const char *text, const struct opts *opts)
 		metadata_back_up(vg, opts);
 	else
 		stock_messages_print(STOCK_SHOW_ERRORS);
-	args_free(&words);
 	return code;
 }
 

@@ -69,18 +69,15 @@ static void capture_close(int fd, const struct capture *capture)
 /* Newer LVM turns the log on with JSON unless it is set, and lvmconfig does not show that. */
 static bool json_has_log(const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of("lvm", "devtypes");
 	struct cm_errmsg ignored;
 	char *text = NULL;
 	bool has_log;
 
-	args_add(&words, "lvm");
-	args_add(&words, "devtypes");
 	opts_emit_only(opts, "config commandprofile reportformat", &words);
 	has_log = !lvm_cmd_run(words.word, PROBE_TIMEOUT_S, &text, &ignored) &&
 		  strstr(text, "\"log\":");
 	free(text);
-	args_free(&words);
 	return has_log;
 }
 

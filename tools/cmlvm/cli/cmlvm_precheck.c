@@ -40,7 +40,7 @@ static bool has_doubtful_value(const struct opts *opts)
 /* With --version, LVM parses the values and runs nothing. */
 static int values_check(const char *command, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	int code;
 
 	/* Not every stock command has these two. */
@@ -53,7 +53,6 @@ static int values_check(const char *command, const struct opts *opts)
 	opts_emit_only(opts, TYPED_OPTIONS, &words);
 	args_add(&words, "--version");
 	code = stock_run(&words, NULL, NULL);
-	args_free(&words);
 	if (code != STOCK_INVALID)
 		return STOCK_OK;
 	stock_messages_print(STOCK_SHOW_ERRORS);
@@ -135,31 +134,27 @@ struct device_list {
 	struct args rows;
 };
 
-static void device_row(void *ctx, const char *line)
+static void device_row(void *ctx, char **field)
 {
 	struct device_list *list = ctx;
-	char *copy = cmlvm_strdup(line), *field[4];
 
-	if (vg_row_split(copy, field, 4) &&
-	    (!list->lv || !strcmp(vg_top_name(field[0]), list->lv)))
+	if ((!list->lv || !strcmp(vg_top_name(field[0]), list->lv)))
 		args_addf(&list->rows, "%s %s:%s", field[1], field[2], field[3]);
-	free(copy);
 }
 
 static void devices_read(const struct vg_lv *lv, const struct opts *opts, struct device_list *list)
 {
-	struct args selection = ARGS_EMPTY;
+	ARGS_AUTO selection = {};
 
 	args_addf(&selection, "--select=vg_name=%s", lv->vg);
 	(void)vg_report_pvs("lv_parent,pv_uuid,pv_major,pv_minor", selection.word[0], opts,
 			device_row, list);
-	args_free(&selection);
 }
 
 bool precheck_devices_are_refused(const struct vg_lv *lv, const struct opts *opts,
 				  enum device_scope scope)
 {
-	struct device_list selected = { scope == DEVICES_OF_LV ? lv->lv : NULL, ARGS_EMPTY };
+	struct device_list selected = { scope == DEVICES_OF_LV ? lv->lv : NULL, {} };
 	const char *selector = device_selector(opts, scope);
 	struct device_list usual = selected;
 	bool is_same = true;

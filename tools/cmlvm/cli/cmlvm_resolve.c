@@ -195,7 +195,7 @@ static bool size_scale(double number, char unit, uint64_t *bytes)
 bool resolve_size(const char *word, char unit, uint64_t *bytes)
 {
 	locale_t plain = newlocale(LC_ALL_MASK, "C", (locale_t)0);
-	struct args text = ARGS_EMPTY;
+	ARGS_AUTO text = {};
 	bool is_valid;
 	double number;
 	char *end;
@@ -208,7 +208,6 @@ bool resolve_size(const char *word, char unit, uint64_t *bytes)
 		unit = *end;
 	is_valid = strspn(text.word[0], "0123456789.") && end != text.word[0] &&
 		   size_scale(number, unit, bytes);
-	args_free(&text);
 	freelocale(plain);
 	return is_valid;
 }

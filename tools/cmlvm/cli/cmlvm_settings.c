@@ -37,19 +37,16 @@ static void key_make(char *key, size_t size)
 static struct dm_config_tree *read_in_process(const char *key)
 {
 	struct memory_file file = memory_file_create("");
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of("lvmconfig", "--typeconfig=full");
 	struct dm_config_tree *tree;
 	char *text;
 
-	args_add(&words, "lvmconfig");
-	args_add(&words, "--typeconfig=full");
 	args_addf(&words, "--file=%s", file.path);
 	text = stock_run_quietly(&words) == STOCK_OK ? file_text(file.path) : NULL;
 	tree = text ? dm_config_from_string(text) : NULL;
 	if (tree && key)
 		(void)file_printf(CM_RUN_DIR, KEPT_NAME, FILE_CACHED, "%s%s", key, text);
 	free(text);
-	args_free(&words);
 	(void)close(file.fd);
 	return tree;
 }

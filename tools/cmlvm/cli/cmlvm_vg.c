@@ -25,6 +25,7 @@
 
 /* No name or value lvm prints holds it. */
 #define SEPARATOR '|'
+#define FIELDS_MAX 16
 
 static enum vg_lock lock_from_word(const char *word)
 {
@@ -33,7 +34,8 @@ static enum vg_lock lock_from_word(const char *word)
 	return !*word || !strcmp(word, "none") ? VG_LOCK_NONE : VG_LOCK_OTHER;
 }
 
-bool vg_row_split(char *line, char **field, unsigned int want)
+/* Returns false unless @line has exactly @want fields. It is a message then, and no row. */
+static bool row_split(char *line, char **field, unsigned int want)
 {
 	unsigned int got = 0;
 
@@ -77,50 +79,117 @@ static void vg_fields_take(struct vg_lv *lv, const char *lock_type, const char *
 	"report/list_item_separator=\",\" log/report_command_log=0 log/command_names=0 " \
 	"log/prefix=\"\" devices/ignore_suspended_devices=1"
 
-/* No lock makes a name right that is not there. */
-static bool is_name_wrong(void)
+struct row_reader {
+	const char *fields;
+	vg_row_fn *row;
+	void *ctx;
+};
+
+static void line_take(void *ctx, const char *line)
 {
-	return stock_messages_hold(" not found") || stock_messages_hold("Failed to find ") ||
-	       stock_messages_hold("Cannot use ");
+	const struct row_reader *reader = ctx;
+	char *copy = cmlvm_strdup(line), *field[FIELDS_MAX];
+	unsigned int count = 1;
+
+	for (const char *at = reader->fields; *at; at++)
+		count += *at == ',';
+	CM_ASSERT(count <= FIELDS_MAX);
+	if (row_split(copy, field, count))
+		reader->row(reader->ctx, field);
+	free(copy);
+}
+
+static int report_once(const char *command, struct row_reader *reader, const struct opts *opts,
+		       const struct args *targets, bool locks)
+{
+	ARGS_AUTO words = args_of(command, "--noheadings", "--reportformat=basic", "--separator=|",
+				  locks ? NULL : "--nolocking");
+
+	args_addf(&words, "--options=%s", reader->fields);
+	settings_emit(opts, REPORT_FORM, &words);
+	opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
+	for (size_t i = 0; i < targets->count; i++)
+		args_add(&words, targets->word[i]);
+	return stock_run(&words, line_take, reader);
+}
+
+struct pv_search {
+	const char *device;
+	bool is_found;
+};
+
+static void pv_compare(void *ctx, char **field)
+{
+	struct pv_search *search = ctx;
+
+	search->is_found |= resolve_pv_matches(search->device, field[0], "");
+}
+
+/* Tells whether a listing of all PVs succeeds, and lacks @device. */
+static bool is_no_pv(const char *device, const struct opts *opts)
+{
+	struct pv_search search = { device, false };
+
+	return !report_once("pvs", &(struct row_reader){ "pv_name,pv_uuid", pv_compare, &search },
+			    opts, &(struct args){}, false) && !search.is_found;
+}
+
+enum target_state { TARGET_EXISTS, TARGET_LACKS_VG, TARGET_IS_ABSENT };
+
+/* Finds out why a report may have failed, without locks. */
+static enum target_state targets_check(const char *command, const struct args *targets,
+				       const struct opts *opts)
+{
+	enum target_state state = TARGET_EXISTS;
+
+	for (size_t i = 0; i < targets->count; i++) {
+		const char *word = targets->word[i];
+		struct lv_path path = {};
+		const struct vg_model *model;
+
+		if (*word == '-' || *word == '@')
+			continue;
+		if (!strcmp(command, "pvs"))
+			return is_no_pv(word, opts) ? TARGET_IS_ABSENT : TARGET_EXISTS;
+		if (!resolve_lv(word, NULL, &path) && !resolve_vg(word, path.vg))
+			continue;
+		model = metadata_model_quietly(path.vg, opts);
+		if (!model)
+			return TARGET_LACKS_VG;
+		if (*path.lv && !vg_model_lv(model, path.lv))
+			state = TARGET_IS_ABSENT;
+	}
+	return state;
 }
 
 /*
  * Reports read without locks first: a node without quorum would wait for the DLM here, and it must
  * be able to deactivate its mirrors. A commit of another node in the same moment can make such a
- * reading fail; then it is made again under the VG lock.
+ * reading fail; then it is made again under the VG lock. No lock helps a wrong name, however, and
+ * pvs would need the global one. The last run leaves its messages for the caller.
  */
 static int report_run(const char *command, const char *fields, const struct opts *opts,
-		      const struct args *targets, void (*row)(void *ctx, const char *line),
-		      void *ctx)
+		      const struct args *targets, vg_row_fn *row, void *ctx)
 {
-	int code = STOCK_FAILED;
+	struct row_reader reader = { fields, row, ctx };
+	int code = report_once(command, &reader, opts, targets, false);
+	enum target_state state;
 
-	for (int locking = 0; locking <= 1 && code != STOCK_OK && !(locking && is_name_wrong());
-	     locking++) {
-		struct args words = ARGS_EMPTY;
-
-		args_add(&words, command);
-		if (!locking || !strcmp(command, "pvs"))	/* which needs the global lock */
-			args_add(&words, "--nolocking");
-		args_add_all(&words, "--noheadings", "--reportformat=basic", "--separator=|");
-		args_addf(&words, "--options=%s", fields);
-		settings_emit(opts, REPORT_FORM, &words);
-		opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
-		for (size_t i = 0; i < targets->count; i++)
-			args_add(&words, targets->word[i]);
-		code = stock_run(&words, row, ctx);
-		args_free(&words);
-	}
 	if (code == STOCK_OK)
 		return code;
-	stock_rows(row, ctx);
-	if (!stock_messages_hold("Failed to find "))
+	state = targets_check(command, targets, opts);
+	code = report_once(command, &reader, opts, targets,
+			   state == TARGET_EXISTS && strcmp(command, "pvs") != 0);
+	if (code == STOCK_OK)
+		return code;
+	stock_rows(line_take, &reader);
+	if (state != TARGET_IS_ABSENT)
 		commit_check_note_lookup(NULL);
 	return code;
 }
 
 int vg_report_pvs(const char *fields, const char *target, const struct opts *opts,
-		  void (*row)(void *ctx, const char *line), void *ctx)
+		  vg_row_fn *row, void *ctx)
 {
 	const struct args targets = { (char **)&target, target != NULL };
 
@@ -128,30 +197,23 @@ int vg_report_pvs(const char *fields, const char *target, const struct opts *opt
 }
 
 int vg_report_vgs(const char *fields, const struct opts *opts,
-		  void (*row)(void *ctx, const char *line), void *ctx)
+		  vg_row_fn *row, void *ctx)
 {
-	struct args targets = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO targets = {};
 
 	opts_emit_only(opts, "select", &targets);
 	opts_emit_positional(opts, 0, &targets);
-	code = report_run("vgs", fields, opts, &targets, row, ctx);
-	args_free(&targets);
-	return code;
+	return report_run("vgs", fields, opts, &targets, row, ctx);
 }
 
 int vg_report_lvs(const char *fields, const char *vg, const struct opts *opts,
-		  void (*row)(void *ctx, const char *line), void *ctx)
+		  vg_row_fn *row, void *ctx)
 {
-	struct args targets = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO targets = args_of("--all");
 
-	args_add(&targets, "--all");
 	if (*vg)	/* LVM_VG_NAME would turn an argument into an LV's name */
 		args_addf(&targets, "--select=vg_name=%s", vg);
-	code = report_run("lvs", fields, opts, &targets, row, ctx);
-	args_free(&targets);
-	return code;
+	return report_run("lvs", fields, opts, &targets, row, ctx);
 }
 
 int vg_look_up(struct vg_lv *lv, const struct opts *opts)
@@ -181,7 +243,6 @@ enum lv_field {
 	F_ORIGIN,
 	F_VG_TAGS,
 	F_VG_PARTIAL,
-	F_COUNT
 };
 #define LV_FIELDS                                                                      \
 	"vg_name,lv_name,lv_layout,vg_lock_type,lv_active_locally,lv_skip_activation," \
@@ -222,21 +283,19 @@ static void lv_tags_take(struct vg_lv *lv, const char *tags, bool has_skip_flag)
 	commit_check_note_lookup(lv->vg);
 }
 
-static void lv_row(void *ctx, const char *line)
+struct vg_lv *vg_lvs_add(struct vg_lvs *lvs, const struct vg_lv *lv)
 {
-	struct vg_lvs *lvs = ctx;
-	char *copy = cmlvm_strdup(line), *field[F_COUNT];
-	struct vg_lv *grown, *lv;
-	const char *dm_name;
+	lvs->lv = reallocarray(lvs->lv, lvs->count + 1, sizeof(*lv));
+	CM_ASSERT(lvs->lv);
+	lvs->lv[lvs->count] = *lv;
+	return &lvs->lv[lvs->count++];
+}
 
-	if (!vg_row_split(copy, field, F_COUNT))
-		goto out;
-	grown = realloc(lvs->lv, (lvs->count + 1) * sizeof(*grown));
-	CM_ASSERT(grown);
-	lvs->lv = grown;
-	lv = &grown[lvs->count++];
-	memset(lv, 0, sizeof(*lv));
-	dm_name = strrchr(field[F_PATH], '/');
+static void lv_row(void *lvs, char **field)
+{
+	struct vg_lv *lv = vg_lvs_add(lvs, &(struct vg_lv){});
+	const char *dm_name = strrchr(field[F_PATH], '/');
+
 	snprintf(lv->vg, sizeof(lv->vg), "%s", field[F_VG]);
 	snprintf(lv->lv, sizeof(lv->lv), "%s", field[F_LV]);
 	snprintf(lv->dm_name, sizeof(lv->dm_name), "%s", dm_name ? dm_name + 1 : "");
@@ -260,8 +319,6 @@ static void lv_row(void *ctx, const char *line)
 	lv->is_cow_origin = (lv->is_mirror || lv->is_linear) &&
 			    vg_tags_hold(field[F_ROLE], "thickorigin");
 	snprintf(lv->origin, sizeof(lv->origin), "%s", field[F_ORIGIN]);
-out:
-	free(copy);
 }
 
 /* Each run of LVM scans all devices, so an ordinary mirror of a healthy VG is found without it. */
@@ -280,7 +337,7 @@ static bool mirror_find_cached(const char *name, const struct opts *opts, struct
 	    !strstr(path.lv, "_mlog") && !mir_src_is_in_use(&model->src, path.lv) &&
 	    !dmdev_info(mir->dm_uuid, &info, &err)) {
 		const struct lv_node *found = vg_model_lv(model, path.lv);
-		struct vg_lv *lv = cmlvm_alloc(1, sizeof(*lv));
+		struct vg_lv *lv = vg_lvs_add(lvs, &(struct vg_lv){});
 
 		memcpy(lv->vg, path.vg, sizeof(lv->vg));
 		memcpy(lv->lv, path.lv, sizeof(lv->lv));
@@ -293,7 +350,6 @@ static bool mirror_find_cached(const char *name, const struct opts *opts, struct
 		lv->is_mirror = true;
 		lv->is_core_log = !mir->has_log;
 		lv->is_active_here = info.exists;
-		*lvs = (struct vg_lvs){ lv, 1 };
 	}
 	mir_free(mir);
 	vg_model_free(model);
@@ -306,7 +362,7 @@ static int lvs_of(const struct opts *opts, const char *with, const char *const *
 		  struct vg_lvs *lvs)
 {
 	const char *activate = opts_value(opts, "activate");
-	struct args targets = ARGS_EMPTY;
+	ARGS_AUTO targets = {};
 	int code = STOCK_OK;
 
 	*lvs = (struct vg_lvs){ NULL, 0 };
@@ -315,7 +371,6 @@ static int lvs_of(const struct opts *opts, const char *with, const char *const *
 		args_add(&targets, name[i]);
 	if (count != 1 || targets.count != 1 || !mirror_find_cached(*name, opts, lvs))
 		code = report_run("lvs", LV_FIELDS, opts, &targets, lv_row, lvs);
-	args_free(&targets);
 	/* Decided once: a command must not pass on an LV that it has already handled. */
 	for (size_t i = 0; i < lvs->count; i++) {
 		struct vg_lv *lv = &lvs->lv[i];
@@ -333,14 +388,9 @@ int vg_lvs_find(const struct opts *opts, struct vg_lvs *lvs)
 	return lvs_of(opts, "select", opts->positional, opts->positional_count, lvs);
 }
 
-static void vg_row(void *ctx, const char *line)
+static void vg_row(void *names, char **field)
 {
-	struct args *names = ctx;
-	char copy[512], *field[2];
-
-	snprintf(copy, sizeof(copy), "%s", line);
-	if (vg_row_split(copy, field, 2) && !args_hold(names, field[0]))
-		args_add(names, field[0]);
+	args_add_once(names, field[0]);
 }
 
 /* A tag or a selection may be of LVs, which lvs takes by themselves, and out of any VG. */
@@ -354,7 +404,7 @@ static bool names_vgs_only(const struct opts *opts)
 
 int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs)
 {
-	struct args names = ARGS_EMPTY;
+	ARGS_AUTO names = {};
 	int one, code;
 
 	if (opts->positional_count) /* lvs would take the VG names for LV names */
@@ -367,7 +417,6 @@ int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs)
 	*lvs = (struct vg_lvs){ NULL, 0 };
 	one = names.count ? lvs_of(opts, "", (const char *const *)names.word, names.count, lvs) :
 			    STOCK_OK;
-	args_free(&names);
 	return one > code ? one : code;
 }
 

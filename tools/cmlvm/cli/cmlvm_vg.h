@@ -75,26 +75,29 @@ struct vg_lvs {
 int vg_lvs_find(const struct opts *opts, struct vg_lvs *lvs);
 /* The same for a command that takes VGs: all visible LVs of the VGs that are meant. */
 int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs);
+/* Appends a copy of @lv, which is not one of them, and returns that. */
+struct vg_lv *vg_lvs_add(struct vg_lvs *lvs, const struct vg_lv *lv);
 /* Returns NULL if there is no such LV among them. */
 const struct vg_lv *vg_lvs_get(const struct vg_lvs *lvs, const char *vg, const char *name);
 void vg_lvs_free(struct vg_lvs *lvs);
+/* Declares a list that is freed at the end of its block. */
+#define VG_LVS_AUTO [[gnu::cleanup(vg_lvs_free)]] struct vg_lvs
 
+/* Gets the fields of one row, which it may modify. */
+typedef void vg_row_fn(void *ctx, char **field);
 /*
- * Asks LVM about the device or tag @target, or with NULL about all PVs. @row gets each line, whose
- * fields vg_row_split() finds. Returns as vg_lvs_find(). Within a VG, use cmlvm_metadata.h.
+ * Asks LVM about the device or tag @target, or with NULL about all PVs. @fields are separated by
+ * commas. Returns as vg_lvs_find(). Within a VG, use cmlvm_metadata.h.
  */
 int vg_report_pvs(const char *fields, const char *target, const struct opts *opts,
-		  void (*row)(void *ctx, const char *line), void *ctx);
+		  vg_row_fn *row, void *ctx);
 /* The same for the VGs that the positional arguments and --select mean. */
 int vg_report_vgs(const char *fields, const struct opts *opts,
-		  void (*row)(void *ctx, const char *line), void *ctx);
+		  vg_row_fn *row, void *ctx);
 /* The same for all LVs of @vg, hidden ones too; with "", of all VGs. */
 int vg_report_lvs(const char *fields, const char *vg, const struct opts *opts,
-		  void (*row)(void *ctx, const char *line), void *ctx);
+		  vg_row_fn *row, void *ctx);
 
-/* Split a copy of a report line in place. False unless it has exactly @want fields: it is a message
- * then, and no line of the report. */
-bool vg_row_split(char *line, char **field, unsigned int want);
 /* "[data_mimage_0]" -> "data_mimage_0", in place: hidden ones are in brackets. */
 char *vg_brackets_drop(char *name);
 /* The same for an lv_parent, and "data_mlog" -> "data": the parent of a log copy is the log. */

@@ -36,7 +36,7 @@ static bool is_left_over(const struct lv_node *part, const char *vg, const struc
 static int vg_components_deactivate(const struct vg_lv *any, const struct vg_lvs *lvs,
 				    const struct opts *opts)
 {
-	struct args active = ARGS_EMPTY, left = ARGS_EMPTY;
+	ARGS_AUTO active = {}, left = {};
 	const struct vg_model *model = NULL;
 	struct vg_lv part = *any;
 	struct cm_errmsg ignored;
@@ -52,14 +52,12 @@ static int vg_components_deactivate(const struct vg_lv *any, const struct vg_lvs
 		(void)snprintf(part.lv, sizeof(part.lv), "%s", left.word[i]);
 		code = act_stock("lvchange", "-an", &part, opts) ?: code;
 	}
-	args_free(&left);
-	args_free(&active);
 	return code;
 }
 
 int components_deactivate(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	struct args done = ARGS_EMPTY;
+	ARGS_AUTO done = {};
 	int code = STOCK_OK;
 
 	if (opts_has(opts, "test"))
@@ -70,6 +68,5 @@ int components_deactivate(const struct vg_lvs *lvs, const struct opts *opts)
 		args_add(&done, lv->vg);
 		code = vg_components_deactivate(lv, lvs, opts) ?: code;
 	}
-	args_free(&done);
 	return code;
 }

@@ -99,15 +99,12 @@ int cmd_lvchange(struct opts *opts)
 /* Plain LVM cannot refresh what clvmd runs. */
 static int nodes_make(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of("vgmknodes");
 	int code = change_all(lvs, opts);
 
-	args_add(&words, "vgmknodes");
 	opts_emit_without(opts, "refresh", &words);
 	opts_emit_positional(opts, 0, &words);
-	code = stock_spawn(&words) ?: code;
-	args_free(&words);
-	return code;
+	return stock_spawn(&words) ?: code;
 }
 
 static bool lacks_refresh(const struct opts *opts)

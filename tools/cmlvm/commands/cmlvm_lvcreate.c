@@ -381,7 +381,7 @@ static int create_run(struct create *create)
 /* The word mirror has to be said: -m alone is raid1 there. */
 static int exec_exclusive(const struct create *create)
 {
-	struct args words = ARGS_EMPTY;
+	struct args words = {};
 
 	args_add_all(&words, "lvcreate", opts_has(create->opts, "type") ? NULL : "--type=mirror");
 	geometry_emit_region(create->lv.vg, create->opts, &words);

@@ -20,19 +20,17 @@ struct named_pvs {
 	bool has_partial_vg, has_other_pv;
 };
 
-static void pv_row(void *ctx, const char *line)
+static void pv_row(void *ctx, char **field)
 {
-	char *copy = cmlvm_strdup(line), *field[5];
 	struct named_pvs *pvs = ctx;
 
-	if (vg_row_split(copy, field, 5) && !args_hold(&pvs->uuid, field[1])) {
+	if (!args_hold(&pvs->uuid, field[1])) {
 		args_add(&pvs->device, field[0]);
 		args_add(&pvs->uuid, field[1]);
 		args_add(&pvs->vg, field[2]);
 		pvs->has_other_pv |= strcmp(field[3], "dlm") != 0;
 		pvs->has_partial_vg |= strtol(field[4], NULL, 10) > 0;
 	}
-	free(copy);
 }
 
 /* Returns whether the command is ours. */
@@ -83,7 +81,7 @@ static int edit(const void *change, const char *text, char **edited, struct cm_e
 
 static int pv_change_run(const struct named_pvs *pvs, size_t i, const struct opts *opts)
 {
-	struct args added = ARGS_EMPTY, deleted = ARGS_EMPTY;
+	ARGS_AUTO added = {}, deleted = {};
 	struct pv_change change = {
 		.vg = pvs->vg.word[i], .uuids = (char *[]){ pvs->uuid.word[i], NULL },
 		.allocatable = opts_value(opts, "allocatable"),
@@ -102,8 +100,6 @@ static int pv_change_run(const struct named_pvs *pvs, size_t i, const struct opt
 		code = metadata_edit(change.vg, opts, edit, &change);
 	if (code == STOCK_OK)
 		(void)printf("  Physical volume \"%s\" changed\n", pvs->device.word[i]);
-	args_free(&added);
-	args_free(&deleted);
 	return code;
 }
 

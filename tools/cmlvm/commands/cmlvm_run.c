@@ -176,17 +176,15 @@ static void questions_expect(const struct vg_lvs *lvs)
 /* After a wait, the other command may have made the LV an origin or a mirror. */
 static int run_found(const struct run_command *command, struct opts *opts, char **argv)
 {
-	struct vg_lvs lvs = { NULL, 0 };
+	VG_LVS_AUTO lvs = {};
 	int missing = command->takes_vgs ? vg_lvs_of_vgs_find(opts, &lvs) :
 					   vg_lvs_find(opts, &lvs);
 	bool may_wait = any_may_meet_temporary(&lvs, opts);
 	int code;
 
 	/* The messages of a failed lookup are still needed. */
-	if (may_wait && missing == STOCK_OK && temporaries_await(&lvs, opts, false)) {
-		vg_lvs_free(&lvs);
+	if (may_wait && missing == STOCK_OK && temporaries_await(&lvs, opts, false))
 		return LOOK_AGAIN;
-	}
 	former_mirrors_mark(argv[0], opts, &lvs);
 	private_refreshes_mark(opts, &lvs);
 	partial_pvs_restore(&lvs, opts);
@@ -209,7 +207,6 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 	}
 	if (may_wait && code == STOCK_FAILED && temporaries_await(&lvs, opts, true))
 		code = LOOK_AGAIN;
-	vg_lvs_free(&lvs);
 	return code;
 }
 
@@ -227,12 +224,11 @@ int run_command(const struct run_command *command, struct opts *opts)
 int act_stock_rest(const char *command, const struct opts *opts, const char *without,
 		   const struct vg_lvs *lvs)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of(command);
 	bool is_off_or_on = opts_has(opts, "activate");
 	size_t rest_count = 0;
 	int code = STOCK_OK;
 
-	args_add(&words, command);
 	opts_emit_without(opts, without, &words);
 	for (size_t i = 0; i < lvs->count; i++) {
 		if (vg_lv_is_ours(&lvs->lv[i]))
@@ -246,7 +242,6 @@ int act_stock_rest(const char *command, const struct opts *opts, const char *wit
 	}
 	if (rest_count)
 		code = stock_spawn(&words);
-	args_free(&words);
 	if (opts_deactivate(opts))
 		code = components_deactivate(lvs, opts) ?: code;
 	return code;

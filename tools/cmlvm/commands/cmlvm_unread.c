@@ -22,7 +22,7 @@ static bool is_at_risk(const struct vg_lv *lv, const struct opts *opts)
 /* Of those that the words of @opts mean, VGs among them. */
 static bool any_is_at_risk(const struct opts *opts, struct vg_lv *found)
 {
-	struct vg_lvs lvs = { NULL, 0 };
+	VG_LVS_AUTO lvs = {};
 	bool is_found = false;
 
 	(void)vg_lvs_find(opts, &lvs); /* those that it found will do */
@@ -30,7 +30,6 @@ static bool any_is_at_risk(const struct opts *opts, struct vg_lv *found)
 		is_found = is_at_risk(&lvs.lv[i], opts);
 		*found = lvs.lv[i];
 	}
-	vg_lvs_free(&lvs);
 	return is_found;
 }
 

@@ -54,8 +54,7 @@ static void active_print(const struct vg_lvs *of_vg)
 
 static int properties_change(const char *vg, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = {};
 
 	if (!opts_has_any(opts, OPTS_COMMON_PROPERTIES))
 		return STOCK_OK;
@@ -63,9 +62,7 @@ static int properties_change(const char *vg, const struct opts *opts)
 	opts_emit_only(opts, OPTS_COMMON_PROPERTIES " autobackup yes force test " OPTS_EVERYWHERE,
 		       &words);
 	args_add(&words, vg);
-	code = stock_spawn(&words);
-	args_free(&words);
-	return code;
+	return stock_spawn(&words);
 }
 
 /* A VG that holds ours: ours one by one, its other LVs by stock lvchange, which takes names. */
@@ -96,11 +93,10 @@ static int vg_change(const struct vg_lvs *of_vg, const struct opts *opts)
 /* VGs without ours. Those without any LV are not in the list and have nothing to activate. */
 static int stock_vgs_change(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of("vgchange");
 	unsigned int vg_count = 0;
 	int code = STOCK_OK;
 
-	args_add(&words, "vgchange");
 	opts_emit_without(opts, "select", &words);
 	for (size_t i = 0; i < lvs->count; i++) {
 		if (!is_first_of_vg(lvs, i) || vg_holds_ours(lvs, lvs->lv[i].vg))
@@ -110,7 +106,6 @@ static int stock_vgs_change(const struct vg_lvs *lvs, const struct opts *opts)
 	}
 	if (vg_count)
 		code = stock_spawn(&words);
-	args_free(&words);
 	return code;
 }
 

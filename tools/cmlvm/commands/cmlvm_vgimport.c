@@ -13,16 +13,15 @@
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 
 #define FIELDS "vg_name,vg_uuid,vg_lock_type,vg_lock_args,vg_exported"
-enum { NAME, UUID, LOCK_TYPE, LOCK_ARGS, EXPORTED, FIELD_COUNT };
+enum { NAME, UUID, LOCK_TYPE, LOCK_ARGS, EXPORTED };
 
-static void lockspace_start(void *ctx, const char *line)
+static void lockspace_start(void *ctx, char **field)
 {
-	char *copy = strdupa(line), *field[FIELD_COUNT];
 	struct lvmlockd_lv vg;
 	struct cm_errmsg err;
 
 	(void)ctx;
-	if (!vg_row_split(copy, field, FIELD_COUNT) || !*field[EXPORTED] ||
+	if (!*field[EXPORTED] ||
 	    strcmp(field[LOCK_TYPE], "dlm") != 0)
 		return;
 	vg = (struct lvmlockd_lv){ field[NAME], field[LOCK_ARGS], .vg_uuid = field[UUID] };

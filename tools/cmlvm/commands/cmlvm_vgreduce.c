@@ -38,7 +38,7 @@ static int holds_check(const char *vg, const struct opts *opts)
 
 static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	int code = lvs->count ? holds_check(lvs->lv->vg, opts) : STOCK_OK;
 
 	interrupts_defer();
@@ -56,9 +56,7 @@ static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 	args_add(&words, "vgreduce");
 	opts_emit_without(opts, "", &words);
 	args_add(&words, opts->positional[0]);
-	code = stock_spawn(&words);
-	args_free(&words);
-	return code;
+	return stock_spawn(&words);
 }
 
 int cmd_vgreduce(struct opts *opts)

@@ -56,17 +56,14 @@ static const char *lv_stop(const struct vg_lv *lv, const struct opts *opts, int 
 /* A VG that the command names may have no LV left but the hidden layer of a snapshot. */
 static int plain_run(const struct vg_lvs *lvs, const struct args *named, const struct opts *opts)
 {
-	struct args vgs = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO vgs = {};
 
 	for (size_t i = 0; i < named->count; i++)
 		args_add(&vgs, named->word[i]);
 	for (const struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++)
-		if (lv->lock == VG_LOCK_DLM && !args_hold(&vgs, lv->vg))
-			args_add(&vgs, lv->vg);
-	code = stores_run_flat(opts, &vgs);
-	args_free(&vgs);
-	return code;
+		if (lv->lock == VG_LOCK_DLM)
+			args_add_once(&vgs, lv->vg);
+	return stores_run_flat(opts, &vgs);
 }
 
 static int vgs_remove(const struct vg_lvs *lvs, const struct args *named, const struct opts *opts)
@@ -93,7 +90,7 @@ static int vgs_remove(const struct vg_lvs *lvs, const struct args *named, const 
 
 int cmd_vgremove(struct opts *opts)
 {
-	struct args vgs = ARGS_EMPTY;
+	ARGS_AUTO vgs = {};
 	struct vg_lvs lvs;
 	int code;
 
@@ -105,7 +102,6 @@ int cmd_vgremove(struct opts *opts)
 	code = vgs_remove(&lvs, &vgs, opts);
 	for (size_t i = 0; code == STOCK_OK && i < vgs.count; i++)
 		removal_announce(vgs.word[i]);
-	args_free(&vgs);
 	vg_lvs_free(&lvs);
 	return code;
 }

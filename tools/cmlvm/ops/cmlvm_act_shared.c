@@ -38,7 +38,7 @@ static int lists_apply(const struct vg_lv *lv, const struct opts *opts,
 	struct autoact_lists lists = { .text = settings_section_text("activation") };
 	struct mir mir = { .vg_name = lv->vg, .lv_name = lv->lv };
 	const struct vg_model *model = metadata_model(lv->vg, opts);
-	struct args tags = ARGS_EMPTY;
+	ARGS_AUTO tags = {};
 	struct cm_errmsg why;
 	int r = model ? host_tags_read(opts, &lists.host) : -EIO;
 
@@ -52,7 +52,6 @@ static int lists_apply(const struct vg_lv *lv, const struct opts *opts,
 			    (plan->scope == CLVMD_LOCAL_AUTO &&
 			     !autoact_allows(&lists, AUTOACT_AUTO_LIST, &mir, &why));
 	plan->is_read_only = !plan->is_excluded && autoact_is_read_only(&lists, &mir);
-	args_free(&tags);
 	autoact_free(&lists);
 	return r;
 }

@@ -9,15 +9,14 @@
 #include "base/clock.h"
 #include "base/process.h"
 #include "lib/activate/resource_agent.h"
-#include "lib/daemon/ctl.h"
 #include "lib/daemon/pacemaker.h"
-#include "lib/daemon/paths.h"
+#include "lib/report/reply.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
+#include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_healing.h"
 
 #define RESTART_MS		70000	/* of the agent's default 90 s */
 #define PAUSE_MS		500
-#define STATUS_TIMEOUT_S	10
 #define HELPER_NOTHING_ACTIVE	3
 
 static struct {
@@ -39,20 +38,14 @@ static bool is_absent(int rc)
 	return rc == -ECONNREFUSED || rc == -ECONNRESET || rc == -EPIPE || rc == -EPROTO;
 }
 
-static void status_line(void *has_joined, const char *key, const char *value)
-{
-	*(bool *)has_joined |= !strcmp(key, "members") && *value;
-}
-
 /* Until it has joined, it acts as without quorum, and would keep the lock of a stopped LV. */
 static bool clvmd_is_away(void)
 {
 	struct cm_errmsg ignored;
-	bool has_joined = false;
-	int rc = ctl_client_call(CLVMD_SOCKET, "status", STATUS_TIMEOUT_S, status_line, &has_joined,
-				 &ignored);
+	REPLY_AUTO status = {};
+	int rc = clvmd_status(&status, &ignored);
 
-	return rc ? is_absent(rc) : !has_joined;
+	return rc ? is_absent(rc) : !*object_get(status.object, "members");
 }
 
 /* With @vg, only if clvmd has left something of it active. */

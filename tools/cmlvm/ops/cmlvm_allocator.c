@@ -53,7 +53,7 @@ static void debug_log_add(int level, const char *text)
 bool allocator_try(const char *vg, const struct args *command, const struct opts *opts,
 		   struct allocation *result)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	char *log = NULL;
 	size_t size;
 	int code;
@@ -72,7 +72,6 @@ bool allocator_try(const char *vg, const struct args *command, const struct opts
 	if (!fclose(debug_log) && code == STOCK_OK)
 		allocator_log_parse(log, result);
 	free(log);
-	args_free(&words);
 	return result->count > 0;
 }
 

@@ -30,7 +30,10 @@ struct allocation {
 bool allocator_try(const char *vg, const struct args *command, const struct opts *opts,
 		   struct allocation *result);
 
-/* Did the last LVM command of this process find too little space? */
+/*
+ * Did the last LVM command of this process say that it found too little space? This and the next
+ * function depend on LVM's wording, so they only choose the explanation of a failure.
+ */
 bool allocator_lacks_room(void);
 
 /* Print why the last try failed and return true, unless the cause is a lack of space. */

@@ -45,7 +45,7 @@ static bool may_narrow(const struct vg_model *model, const struct opts *opts)
 
 void candidates_choose(const struct vg_model *model, struct candidates *c)
 {
-	struct args list[PV_RANK_OUT_OF_SERVICE] = { ARGS_EMPTY };
+	struct args list[PV_RANK_OUT_OF_SERVICE] = { {} };
 	const struct args *all = &list[PV_RANK_OFFLINE_ARRAY];
 	bool may_try = may_narrow(model, c->opts);
 	size_t tried_count = 0;

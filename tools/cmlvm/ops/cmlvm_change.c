@@ -28,9 +28,9 @@
 bool change_find_name(const struct opts *opts, const char *name, struct vg_lv *lv)
 {
 	struct lv_path path;
-	struct args word = ARGS_EMPTY;
+	ARGS_AUTO word = {};
 	struct opts one;
-	struct vg_lvs lvs = { NULL, 0 };
+	VG_LVS_AUTO lvs = {};
 	bool is_found;
 
 	/* "lv" alone is one of the default VG; lvs would take it for a VG. */
@@ -45,8 +45,6 @@ bool change_find_name(const struct opts *opts, const char *name, struct vg_lv *l
 		   vg_lvs_find(&one, &lvs) == STOCK_OK && lvs.count == 1;
 	if (is_found)
 		*lv = lvs.lv[0];
-	vg_lvs_free(&lvs);
-	args_free(&word);
 	free(one.given);
 	return is_found;
 }
@@ -77,14 +75,13 @@ bool change_is_live(const struct vg_lv *lv)
 static void words_build(const char *command, const struct opts *opts,
 			const struct change_edit *edit, struct args *words)
 {
-	struct args without = ARGS_EMPTY;
+	ARGS_AUTO without = {};
 
 	args_addf(&without, DECIDED_THERE "%s", edit->without ? edit->without : "");
 	args_add(words, command);
 	opts_emit_without(opts, without.word[0], words);
 	if (edit->word)
 		args_add(words, edit->word);
-	args_free(&without);
 }
 
 void change_finish(const char *vg)
@@ -184,7 +181,7 @@ int change_run(const char *command, const struct opts *opts, const struct change
 	       const struct vg_lv *lv, struct lv_change how)
 {
 	static const struct change_edit as_typed;
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	char *merged = NULL;
 	int rc;
 
@@ -200,7 +197,6 @@ int change_run(const char *command, const struct opts *opts, const struct change
 	if (edit && edit->config)
 		how.config = merged = lvm_settings_merge(opts_value(opts, "config"), edit->config);
 	rc = change_send(lv, opts, how, edit ? &edit->listener : NULL);
-	args_free(&words);
 	free(merged);
 	return !rc ? STOCK_OK : rc == -EINVAL ? STOCK_INVALID : STOCK_FAILED;
 }

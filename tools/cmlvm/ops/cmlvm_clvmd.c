@@ -2,6 +2,7 @@
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
@@ -12,6 +13,7 @@
 #include "lib/daemon/autostart.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
+#include "lib/report/reply.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/ops/cmlvm_agent.h"
 #include "tools/cmlvm/ops/cmlvm_users.h"
@@ -21,7 +23,7 @@
 #define CHANGE_REPEATS 16
 #define FULL_PAUSES 150
 #define FULL_PAUSE_MS 2000
-#define PING_TIMEOUT_S 10
+#define STATUS_TIMEOUT_S 10
 
 struct node_result {
 	int nodeid;
@@ -34,7 +36,7 @@ struct node_result {
  * The reply while it arrives: only the object being read is kept, failed ones are printed at its
  * end. The daemon's first line tells of the first one, and names all that say the same.
  */
-struct reply {
+struct answer {
 	struct node_result now, first;
 	unsigned int other_count;
 	char other[16][512];
@@ -49,21 +51,22 @@ static bool is_of_cluster(int code)
 	       code == CM_E_CLU_NO_FENCING;
 }
 
-static bool is_told(const struct reply *reply, const struct node_result *now)
+static bool is_told(const struct answer *answer, const struct node_result *now)
 {
-	return !strcmp(now->text, reply->first.text) ||
-	       (now->result == reply->first.result && is_of_cluster(now->result));
+	return !strcmp(now->text, answer->first.text) ||
+	       (now->result == answer->first.result && is_of_cluster(now->result));
 }
 
-static void node_report(struct reply *reply)
+static void node_report(struct answer *answer)
 {
-	struct node_result *now = &reply->now;
+	struct node_result *now = &answer->now;
 
 	if (now->nodeid && now->result) {
-		if (!reply->first.nodeid)
-			reply->first = *now;
-		else if (!is_told(reply, now) && reply->other_count < CM_ARRAY_COUNT(reply->other))
-			snprintf(reply->other[reply->other_count++], sizeof(reply->other[0]),
+		if (!answer->first.nodeid)
+			answer->first = *now;
+		else if (!is_told(answer, now) &&
+			 answer->other_count < CM_ARRAY_COUNT(answer->other))
+			snprintf(answer->other[answer->other_count++], sizeof(answer->other[0]),
 				 "%s: %.440s", now->name[0] ? now->name : "?", now->text);
 	}
 	memset(now, 0, sizeof(*now));
@@ -71,11 +74,11 @@ static void node_report(struct reply *reply)
 
 static void reply_line(void *ctx, const char *key, const char *value)
 {
-	struct reply *reply = ctx;
-	struct node_result *now = &reply->now;
+	struct answer *answer = ctx;
+	struct node_result *now = &answer->now;
 
 	if (!*key || !strcmp(key, "node"))
-		node_report(reply);
+		node_report(answer);
 	if (!strcmp(key, "node"))
 		now->nodeid = (int)strtol(value, NULL, 10);
 	else if (!strcmp(key, "name"))
@@ -85,11 +88,11 @@ static void reply_line(void *ctx, const char *key, const char *value)
 	else if (!strcmp(key, "text"))
 		snprintf(now->text, sizeof(now->text), "%s", value);
 	else if (!strcmp(key, "line"))
-		args_add(&reply->line, value);
+		args_add(&answer->line, value);
 	else if (!strcmp(key, "room") &&
-		 sscanf(value, "%" SCNu64 " %" SCNu32, &reply->room.len_sect,
-			&reply->room.region_sect) != 2)
-		reply->room.len_sect = 0;
+		 sscanf(value, "%" SCNu64 " %" SCNu32, &answer->room.len_sect,
+			&answer->room.region_sect) != 2)
+		answer->room.len_sect = 0;
 }
 
 static void error_print(int rc, const struct cm_errmsg *err)
@@ -105,10 +108,10 @@ static void error_print(int rc, const struct cm_errmsg *err)
 		fprintf(stderr, "  %s\n", err->text[0] ? err->text : cm_strerror(rc));
 }
 
-static void others_print(const struct reply *reply)
+static void others_print(const struct answer *answer)
 {
-	for (unsigned int i = 0; i < reply->other_count; i++)
-		fprintf(stderr, "  %s\n", reply->other[i]);
+	for (unsigned int i = 0; i < answer->other_count; i++)
+		fprintf(stderr, "  %s\n", answer->other[i]);
 }
 
 /* The verb and the mirror it is for, in @request of CTL_REQ_MAX bytes. */
@@ -121,16 +124,17 @@ static int request_begin(char *request, const char *verb, const char *vg, const 
 	return rc ? rc : ctl_req_add(request, CTL_REQ_MAX, "lv", lv);
 }
 
-static int request_send(const char *request, struct reply *reply, struct cm_errmsg *err)
+static int request_send(const char *request, struct answer *answer, struct cm_errmsg *err)
 {
 	int rc;
 
 	do {
-		args_free(&reply->line);
-		*reply = (struct reply){ 0 };
-		rc = ctl_client_call(CLVMD_SOCKET, request, CALL_TIMEOUT_S, reply_line, reply, err);
+		args_free(&answer->line);
+		*answer = (struct answer){ 0 };
+		rc = ctl_client_call(CLVMD_SOCKET, request, CALL_TIMEOUT_S, reply_line, answer,
+				     err);
 	} while (agent_may_repeat(rc));
-	node_report(reply);
+	node_report(answer);
 	return rc;
 }
 
@@ -143,7 +147,7 @@ static bool is_lock_conflict(int rc)
 static int request_run(const char *verb, const char *vg, const char *lv, const char *more,
 		       const struct vg_lv *awaited, bool is_for_user)
 {
-	struct reply reply = { 0 };
+	struct answer answer = { 0 };
 	struct cm_errmsg err = { "" };
 	char request[CTL_REQ_MAX];
 	int rc = request_begin(request, verb, vg, lv);
@@ -152,7 +156,7 @@ static int request_run(const char *verb, const char *vg, const char *lv, const c
 		size_t used = strlen(request);
 
 		snprintf(request + used, sizeof(request) - used, "%s", more);
-		rc = request_send(request, &reply, &err);
+		rc = request_send(request, &answer, &err);
 	}
 	/* One may also have ended just now. */
 	for (enum users_wait wait = USERS_LEFT; awaited && is_lock_conflict(rc);) {
@@ -161,13 +165,13 @@ static int request_run(const char *verb, const char *vg, const char *lv, const c
 		wait = users_await_temporary(awaited, UINT32_MAX, is_for_user);
 		if (wait > USERS_LEFT || (wait == USERS_NONE && before == USERS_NONE))
 			break;
-		rc = request_send(request, &reply, &err);
+		rc = request_send(request, &answer, &err);
 	}
 	if (rc)
 		error_print(rc, &err);
 	if (rc && rc != -ETXTBSY)	/* a node has it exclusively, and so all others fail */
-		others_print(&reply);
-	args_free(&reply.line);
+		others_print(&answer);
+	args_free(&answer.line);
 	return rc;
 }
 
@@ -181,102 +185,85 @@ static const char *scope_arg(enum clvmd_scope scope)
 	return scope == CLVMD_ALL ? " scope=all" : " scope=local";
 }
 
-struct ping {
-	bool is_inquorate;
-	char node_name[128];
-	char warning[512];	/* of the node */
-};
-
-static void ping_line(void *ctx, const char *key, const char *value)
+int clvmd_status(struct reply *status, struct cm_errmsg *err)
 {
-	struct ping *ping = ctx;
+	int r = reply_ask(status, CLVMD_SOCKET, "status", STATUS_TIMEOUT_S, err);
 
-	if (!strcmp(key, "quorate"))
-		ping->is_inquorate = !strcmp(value, "0");
-	else if (!strcmp(key, "node_name"))
-		snprintf(ping->node_name, sizeof(ping->node_name), "%s", value);
-	else if (!strcmp(key, "warning"))
-		snprintf(ping->warning, sizeof(ping->warning), "%s", value);
+	return !r && !status->count ? -EPROTO : r;
 }
 
 int clvmd_ping(void)
 {
 	struct cm_errmsg err = { "" };
-	struct ping ping = { .is_inquorate = false };
-	int rc = ctl_client_call(CLVMD_SOCKET, "status", PING_TIMEOUT_S, ping_line, &ping, &err);
+	REPLY_AUTO status = {};
+	int rc = clvmd_status(&status, &err);
 
 	if (rc) {
 		error_print(rc, &err);
-	} else if (ping.is_inquorate) {
-		fprintf(stderr,
-			"  %s: no quorum: bring back the other nodes or their network.\n",
-			ping.node_name);
+	} else if (!object_number(status.object, "quorate")) {
+		fprintf(stderr, "  %s: no quorum: bring back the other nodes or their network.\n",
+			object_get(status.object, "node_name"));
 		rc = CM_E_CLU_NO_QUORUM;
-	} else if (ping.warning[0]) {
-		fprintf(stderr, "  %s\n", ping.warning);
+	} else if (*object_get(status.object, "warning")) {
+		fprintf(stderr, "  %s\n", object_get(status.object, "warning"));
 		rc = CM_E_CLU_VERSION;
 	}
 	return rc;
 }
 
-/* The objects `mirror=` of a status, while they arrive. */
-struct find {
-	const char *vg, *lv;
-	bool wants_exclusive, wants_several;
-	bool is_vg, is_lv, is_active, is_found;
-};
-
-static void find_line(void *ctx, const char *key, const char *value)
+/* A resource agent waits for a clvmd that is being restarted. */
+static bool status_await(struct reply *status)
 {
-	struct find *find = ctx;
-
-	if (!*key || !strcmp(key, "mirror"))
-		find->is_vg = find->is_lv = find->is_active = false;
-	else if (!strcmp(key, "vg"))
-		find->is_vg = !find->vg || !strcmp(value, find->vg);
-	else if (!strcmp(key, "lv"))
-		find->is_lv = !find->lv || !strcmp(value, find->lv);
-	else if (find->wants_several)
-		find->is_active |= !strcmp(key, "nodes") && strchr(value, ',');
-	else if (find->wants_exclusive)
-		find->is_active |= !strcmp(key, "exclusive") && !strcmp(value, "1");
-	else if (!strcmp(key, "active"))
-		find->is_active |= !strcmp(value, "1");
-	else if (!strcmp(key, "nodes"))
-		find->is_active |= *value != '\0';
-	find->is_found |= find->is_vg && find->is_lv && find->is_active;
-}
-
-static bool status_holds(struct find find)
-{
-	struct cm_errmsg err = { "" };
+	struct cm_errmsg ignored;
 	int rc;
 
-	do
-		rc = ctl_client_call(CLVMD_SOCKET, "status", PING_TIMEOUT_S, find_line, &find,
-				     &err);
-	while (agent_may_repeat(rc));
-	return !rc && find.is_found;
+	do {
+		reply_free(status);
+		rc = clvmd_status(status, &ignored);
+	} while (agent_may_repeat(rc));
+	return !rc;
+}
+
+/* Tells whether the value of @key for that LV, or with a NULL @vg for any, matches @pattern. */
+static bool lv_matches(const char *vg, const char *lv, const char *key, const char *pattern)
+{
+	REPLY_AUTO status = {};
+
+	if (!status_await(&status))
+		return false;
+	REPLY_EACH(mirror, &status, "mirror")
+		if ((!vg || (!strcmp(object_get(mirror, "vg"), vg) &&
+			     !strcmp(object_get(mirror, "lv"), lv))) &&
+		    !fnmatch(pattern, object_get(mirror, key), 0))
+			return true;
+	return false;
 }
 
 bool clvmd_is_active(const char *vg, const char *lv)
 {
-	return status_holds((struct find){ .vg = vg, .lv = lv });
+	return lv_matches(vg, lv, "nodes", "?*");
 }
 
 bool clvmd_is_exclusive(const char *vg, const char *lv)
 {
-	return status_holds((struct find){ .vg = vg, .lv = lv, .wants_exclusive = true });
+	return lv_matches(vg, lv, "exclusive", "1");
 }
 
 bool clvmd_has_several_nodes(const char *vg, const char *lv)
 {
-	return status_holds((struct find){ .vg = vg, .lv = lv, .wants_several = true });
+	return lv_matches(vg, lv, "nodes", "*,*");
+}
+
+bool clvmd_is_for_all_nodes(const char *vg, const char *lv)
+{
+	return lv_matches(vg, lv, "scope", "all");
 }
 
 bool clvmd_is_running(void)
 {
-	return status_holds((struct find){ .is_found = true });
+	REPLY_AUTO status = {};
+
+	return status_await(&status);
 }
 
 int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_access access,
@@ -403,12 +390,12 @@ static void change_error_print(const struct lv_change *change, int rc,
 }
 
 /* After giving way to an extension, the change's first freeze may still be ending: -EAGAIN. */
-static int change_repeat(const char *request, struct reply *reply, struct cm_errmsg *err)
+static int change_repeat(const char *request, struct answer *answer, struct cm_errmsg *err)
 {
 	int repeats = 0, pauses = 0;
 
 	for (;;) {
-		int rc = request_send(request, reply, err);
+		int rc = request_send(request, answer, err);
 
 		if (interrupts_seen())
 			return rc;
@@ -422,7 +409,7 @@ static int change_repeat(const char *request, struct reply *reply, struct cm_err
 int clvmd_change(const struct lv_change *change, size_t count,
 		 const struct change_listener *listener)
 {
-	struct reply reply = { 0 };
+	struct answer answer = { 0 };
 	struct cm_errmsg err = { "" };
 	char request[CTL_REQ_MAX];
 	int rc = change_request(change, count, request);
@@ -431,20 +418,20 @@ int clvmd_change(const struct lv_change *change, size_t count,
 		return rc;
 	if (!change->is_test)	/* it would go on without us, and nobody would hear its end */
 		interrupts_defer();
-	rc = change_repeat(request, &reply, &err);
+	rc = change_repeat(request, &answer, &err);
 	/* Another node may have taken the same step. */
 	if (rc == -EALREADY && change->kind && !strcmp(change->kind, "move"))
 		rc = 0;
-	if (rc && listener && listener->room && reply.room.len_sect) {
-		*listener->room = reply.room;
+	if (rc && listener && listener->room && answer.room.len_sect) {
+		*listener->room = answer.room;
 		goto out;
 	}
-	lines_print(listener, &reply.line, rc, err.text);
+	lines_print(listener, &answer.line, rc, err.text);
 	if (rc) {
 		change_error_print(change, rc, &err);
-		others_print(&reply);
+		others_print(&answer);
 	}
 out:
-	args_free(&reply.line);
+	args_free(&answer.line);
 	return rc;
 }

@@ -14,6 +14,7 @@
 #include "base/err.h"
 #include "lib/daemon/lv_change.h"
 #include "tools/cmlvm/cli/cmlvm_args.h"
+#include "lib/report/reply.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
 enum clvmd_scope {
@@ -50,7 +51,11 @@ bool clvmd_is_active(const char *vg, const char *lv);
 /* Does clvmd run it exclusively on this node? With NULL names: any mirror. */
 bool clvmd_is_exclusive(const char *vg, const char *lv);
 bool clvmd_has_several_nodes(const char *vg, const char *lv);
+/* Was it activated for all nodes, including those that join later? */
+bool clvmd_is_for_all_nodes(const char *vg, const char *lv);
 bool clvmd_is_running(void);
+/* Asks once, and prints nothing. The first object of @status describes the node. */
+int clvmd_status(struct reply *status, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * The verbs of the daemon's control protocol, clvmd(8). Each returns 0, or the daemon's negative

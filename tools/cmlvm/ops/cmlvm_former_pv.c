@@ -13,7 +13,7 @@
 #include "tools/cmlvm/ops/lv_check.h"
 
 #define SEGMENT_FIELDS "vg_name,lv_name,pv_uuid,pv_missing,pvseg_start"
-enum { SEG_VG, SEG_LV, SEG_PV, SEG_MISSING, SEG_START, SEG_FIELD_COUNT };
+enum { SEG_VG, SEG_LV, SEG_PV, SEG_MISSING, SEG_START };
 
 struct search {
 	const struct opts *opts;
@@ -34,14 +34,12 @@ static bool names_lun_of(const struct opts *opts, const char *pv_uuid)
 	return false;
 }
 
-static void segment_add(void *ctx, const char *line)
+static void segment_add(void *ctx, char **field)
 {
-	char copy[2048], *field[SEG_FIELD_COUNT];
 	struct search *search = ctx;
 	const char *lv;
 
-	(void)snprintf(copy, sizeof(copy), "%s", line);
-	if (!vg_row_split(copy, field, SEG_FIELD_COUNT) || !*field[SEG_MISSING])
+	if (!*field[SEG_MISSING])
 		return;
 	lv = vg_brackets_drop(field[SEG_LV]);
 	/* A mirror's failed leg does not return to a LUN with another label. */
@@ -54,18 +52,14 @@ static bool part_refuses(const char *vg, const char *part, const struct opts *op
 {
 	const struct lv_node *owner = lv_owner(vg_model_lv(metadata_model_quietly(vg, opts), part));
 	char name[2 * VG_NAME_MAX + 2];
-	struct vg_lvs lvs = { NULL, 0 };
+	VG_LVS_AUTO lvs = {};
 	struct opts named = *opts;
-	bool is_refused;
 
 	(void)snprintf(name, sizeof(name), "%s/%s", vg, owner ? owner->name : part);
 	named.positional = (const char *[]){ name };
 	named.positional_count = 1;
 	(void)vg_lvs_find(&named, &lvs);
-	is_refused = lvs.count && lvs.lv->lock == VG_LOCK_DLM &&
-		     lv_refuses(lvs.lv, opts, DO_REUSE_LUN);
-	vg_lvs_free(&lvs);
-	return is_refused;
+	return lvs.count && lvs.lv->lock == VG_LOCK_DLM && lv_refuses(lvs.lv, opts, DO_REUSE_LUN);
 }
 
 static bool creates_pvs(const struct opts *opts)
@@ -78,7 +72,7 @@ static bool creates_pvs(const struct opts *opts)
 
 bool former_pv_refuses(const struct opts *opts)
 {
-	struct search search = { opts, ARGS_EMPTY };
+	struct search search = { opts, {} };
 	bool is_refused = false;
 
 	if (!creates_pvs(opts) || access(PV_BINDING_DIR, F_OK))

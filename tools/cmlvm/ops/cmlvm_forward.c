@@ -85,12 +85,10 @@ static bool is_exclusive_here(const struct vg_lv *lv, const struct opts *opts)
 int forward_run_on(const struct lv_user *node, const char *command, const struct vg_lv *lvs,
 		   size_t count, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
-	int code = words_build(command, lvs, count, opts, &words) ? remote_run(node, &words) :
-								    STOCK_FAILED;
+	ARGS_AUTO words = {};
 
-	args_free(&words);
-	return code;
+	return words_build(command, lvs, count, opts, &words) ? remote_run(node, &words) :
+								STOCK_FAILED;
 }
 
 int forward_run_set(const char *command, const struct vg_lv *lvs, size_t count,

@@ -10,7 +10,7 @@
 #include "tools/cmlvm/ops/cmlvm_task.h"
 
 #define SEGMENT_FIELDS "vg_name,lv_name,lv_parent,pv_name,pv_missing,pvseg_start,lv_role"
-enum { SEG_VG, SEG_LV, SEG_PARENT, SEG_PV, SEG_MISSING, SEG_START, SEG_ROLE, SEG_FIELD_COUNT };
+enum { SEG_VG, SEG_LV, SEG_PARENT, SEG_PV, SEG_MISSING, SEG_START, SEG_ROLE };
 
 /* What a command affects. */
 struct scope {
@@ -23,22 +23,13 @@ struct scope {
 	bool lvm_locks;			/* lvm needs the LV locks itself */
 };
 
-static void add_once(struct args *list, const char *word)
+static void segment_add(void *ctx, char **field)
 {
-	if (!args_hold(list, word))
-		args_add(list, word);
-}
-
-static void segment_add(void *ctx, const char *line)
-{
-	char copy[2048], name[2 * VG_NAME_MAX + 2], *field[SEG_FIELD_COUNT];
+	char name[2 * VG_NAME_MAX + 2];
 	struct scope *s = ctx;
 	const char *lv, *parent;
 	bool is_meant;
 
-	(void)snprintf(copy, sizeof(copy), "%s", line);
-	if (!vg_row_split(copy, field, SEG_FIELD_COUNT))
-		return;
 	lv = vg_brackets_drop(field[SEG_LV]);
 	parent = vg_brackets_drop(field[SEG_PARENT]);
 	is_meant = !s->only_lv || !strcmp(s->only_lv, lv) || !strcmp(s->only_lv, parent);
@@ -47,13 +38,13 @@ static void segment_add(void *ctx, const char *line)
 	    (!is_meant && strcmp(s->only_lv, parent) != 0) ||
 	    (s->only_missing && !*field[SEG_MISSING]))
 		return;
-	add_once(&s->pvs, field[SEG_PV]);
+	args_add_once(&s->pvs, field[SEG_PV]);
 	if (!*parent && (vg_tags_hold(field[SEG_ROLE], "thickorigin") ||
 			 vg_tags_hold(field[SEG_ROLE], "thicksnapshot")))
 		parent = lv;
 	(void)snprintf(name, sizeof(name), "%s/%s", field[SEG_VG], parent);
 	if (*parent)
-		add_once(&s->names, name);
+		args_add_once(&s->names, name);
 }
 
 /* @target is an argument of pvs, or NULL for all PVs. */
@@ -104,7 +95,7 @@ static void vgsplit_scope(struct scope *s)
 
 static void pvchange_scope(struct scope *s)
 {
-	struct args select = ARGS_EMPTY;
+	ARGS_AUTO select = {};
 
 	if (!opts_has(&s->opts, "uuid"))
 		return;
@@ -112,7 +103,6 @@ static void pvchange_scope(struct scope *s)
 	opts_emit_only(&s->opts, "select", &select);
 	if (select.count || opts_has(&s->opts, "all"))
 		segments_add(s, select.count ? select.word[0] : NULL);
-	args_free(&select);
 }
 
 /* lvm overwrites a PV that is in a VG only with -ff. */
@@ -205,7 +195,7 @@ struct route guard_plan(struct planning *p)
 
 static bool scope_refuses(struct scope *s)
 {
-	struct vg_lvs lvs = { NULL, 0 };
+	VG_LVS_AUTO lvs = {};
 	bool is_refused = false;
 	struct opts named;
 
@@ -220,7 +210,6 @@ static bool scope_refuses(struct scope *s)
 		is_refused = task_refuses(&(struct task){
 			lvs.lv[i], &s->opts, .keeps_lock = !s->lvm_locks }, guard_plan);
 	free(named.given);
-	vg_lvs_free(&lvs);
 	return is_refused;
 }
 

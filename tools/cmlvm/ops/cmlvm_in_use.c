@@ -26,7 +26,7 @@ static void lock_keep(const struct lvmlockd_lv *lv, int fd)
 {
 	struct held_lock *lock = cmlvm_alloc(1, sizeof(*lock));
 
-	*lock = (struct held_lock){ held_locks, ARGS_EMPTY, fd };
+	*lock = (struct held_lock){ held_locks, {}, fd };
 	args_add(&lock->names, lv->vg_name);
 	args_add(&lock->names, lv->vg_lock_args);
 	args_add(&lock->names, lv->lv_name);

@@ -19,7 +19,7 @@ bool inactive_origin_refuses(const struct opts *opts)
 int inactive_change(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct lv_check check = { .lv = lv, .opts = opts, .keeps_lock = true };
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	int code;
 
 	if (lv_check_refuses(&check, DO_CHANGE_INACTIVE))
@@ -34,6 +34,5 @@ int inactive_change(const struct vg_lv *lv, const struct opts *opts)
 		stock_messages_print(STOCK_SHOW_ALL);
 	}
 	metadata_end();
-	args_free(&words);
 	return code;
 }

@@ -12,12 +12,9 @@
 int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 	      const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of(command, option, "--yes");
 	int code;
 
-	args_add(&words, command);
-	args_add(&words, option);
-	args_add(&words, "--yes");
 	opts_emit_only(opts, "autobackup noudevsync debug " OPTS_EVERYWHERE, &words);
 	if (!strcmp(command, "lvchange"))
 		opts_emit_only(opts, "ignoremonitoring", &words);
@@ -35,22 +32,17 @@ int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 		if (code != STOCK_OK)
 			stock_messages_print(STOCK_SHOW_ALL);
 	}
-	args_free(&words);
 	return code;
 }
 
 int act_self_list(const char *vg, const char *lv, const struct opts *opts,
 		  const char *const *command)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = args_of_list(command);
 
-	args_add_list(&words, command);
 	opts_emit_only(opts, "test autobackup " OPTS_EVERYWHERE, &words);
 	args_addf(&words, "%s/%s", vg, lv);
-	code = spawn_wait("/proc/self/exe", &words);
-	args_free(&words);
-	return code;
+	return spawn_wait("/proc/self/exe", &words);
 }
 
 bool act_is_named(const struct opts *opts, const struct vg_lv *lv)

@@ -18,14 +18,10 @@ static void size_row(void *size, const char *line)
 enum resize_outcome resize_trial(const char *command, const struct opts *opts,
 				 struct lvm_size *size)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of(command, "--test", "--yes", STOCK_NOT_SILENT);
 	struct lv_path lv;
 
 	*size = (struct lvm_size){ 0, 0 };
-	args_add(&words, command);
-	args_add(&words, "--test");
-	args_add(&words, "--yes");
-	args_add(&words, STOCK_NOT_SILENT);
 	if (lvm_has(LVM_FS_CHECK))
 		args_add(&words, "--fs=ignore");
 	settings_emit(opts, "global/activation=0", &words);
@@ -33,7 +29,6 @@ enum resize_outcome resize_trial(const char *command, const struct opts *opts,
 	opts_emit_positional(opts, 0, &words);
 	if (resolve_lv(opts->positional[0], NULL, &lv) && !metadata_run(lv.vg, &words, opts))
 		stock_rows(size_row, size);
-	args_free(&words);
 	if (size->after_extents != size->before_extents)
 		return size->after_extents > size->before_extents ? RESIZE_GROWS : RESIZE_SHRINKS;
 	return size->after_extents || stock_messages_hold("matches existing size") ? RESIZE_KEEPS :

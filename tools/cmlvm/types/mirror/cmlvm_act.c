@@ -147,8 +147,7 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 {
 	const char *word = opts_value(opts, "monitor");
 	enum vg_lv_mode mode = word ? vg_lv_mode_here(lv) : VG_LV_INACTIVE;
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = {};
 
 	if (mode == VG_LV_INACTIVE || act_is_dry_run(lv, opts) ||
 	    (mode == VG_LV_CLUSTERED && !lv->is_mirror))
@@ -162,9 +161,7 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 	args_add(&words, "lvchange");
 	opts_emit_only(opts, "monitor " OPTS_EVERYWHERE, &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	code = stock_spawn(&words);
-	args_free(&words);
-	return code;
+	return stock_spawn(&words);
 }
 
 const char *act_local_option(const struct vg_lv *lv)

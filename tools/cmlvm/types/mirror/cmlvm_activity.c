@@ -2,47 +2,32 @@
 #include "tools/cmlvm/types/mirror/cmlvm_activity.h"
 
 #include <errno.h>
+#include <libdevmapper.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <libdevmapper.h>
-
-#include "base/capacity.h"
 #include "lib/activate/private_devices.h"
 #include "lib/daemon/autostart.h"
 #include "lib/daemon/cluster_request.h"
 #include "lib/daemon/paths.h"
 #include "lib/device/private_name.h"
 #include "lib/locking/lvmlockd.h"
+#include "lib/report/reply.h"
 
 #define TIMEOUT_S 10
-#define UUID_BYTES 129
-#define MIRRORS_MAX (2 * CM_MIRRORS_MAX)
-
-struct known_mirror {
-	char dm_uuid[UUID_BYTES], log_uuid[UUID_BYTES];
-	unsigned int clvmd_count, cmirrord_count; /* of the nodes that run it */
-	bool is_all, is_parked, is_served;
-};
 
 static struct {
 	bool is_read, is_doubtful;
-	bool is_settled; /* clvmd has heard what every node runs */
-	unsigned int member_count, count;
-	struct known_mirror mirror[MIRRORS_MAX];
+	struct reply clvmd, cmirrord;
 	struct args devices; /* the names of this node's mirror sub-LVs */
 } cluster;
+
 static int lvmlockd_fd = -1;
 
-/* The position in a daemon's reply. */
-struct reader {
-	char kind[16]; /* the first key of the object */
-	struct known_mirror *mirror;
-};
-
-static unsigned int list_count(const char *list)
+static unsigned int list_count(const struct object *object, const char *key)
 {
+	const char *list = object_get(object, key);
 	unsigned int count = *list != '\0';
 
 	for (; *list; list++)
@@ -50,73 +35,53 @@ static unsigned int list_count(const char *list)
 	return count;
 }
 
-static void kind_track(struct reader *reader, const char *key)
+static const struct object *object_find(const struct reply *reply, const char *kind,
+					const char *uuid)
 {
-	if (!*key || !*reader->kind)
-		(void)snprintf(reader->kind, sizeof(reader->kind), "%s", key);
-}
-
-static void node_line(const char *key, const char *value)
-{
-	if (!strcmp(key, "members") && !cluster.member_count)
-		cluster.member_count = list_count(value);
-	if (!strcmp(key, "settled"))
-		cluster.is_settled = *value == '1';
-	cluster.is_doubtful |= (!strcmp(key, "quorate") && *value != '1') ||
-		(!strcmp(key, "members") && cluster.member_count != list_count(value));
-}
-
-static void clvmd_line(void *ctx, const char *key, const char *value)
-{
-	struct reader *reader = ctx;
-
-	kind_track(reader, key);
-	cluster.is_doubtful |= words_hold("op warning rollback", *key ? key : "-") ||
-			       cluster.count == MIRRORS_MAX;
-	if (!strcmp(reader->kind, "clvmd"))
-		node_line(key, value);
-	if (cluster.is_doubtful || strcmp(reader->kind, "mirror") != 0)
-		return;
-	if (!strcmp(key, "mirror")) {
-		reader->mirror = &cluster.mirror[cluster.count++];
-		(void)snprintf(reader->mirror->dm_uuid, UUID_BYTES, "%s", value);
-	} else if (!strcmp(key, "log")) {
-		(void)snprintf(reader->mirror->log_uuid, UUID_BYTES, "%s", value);
-	} else if (!strcmp(key, "nodes")) {
-		reader->mirror->clvmd_count = list_count(value);
-	} else if (!strcmp(key, "scope")) {
-		reader->mirror->is_all = !strcmp(value, "all");
-	} else if (!strcmp(key, "parked")) {
-		reader->mirror->is_parked = *value != '0';
-	}
-}
-
-static struct known_mirror *mirror_find(const char *uuid, bool is_log)
-{
-	for (struct known_mirror *m = cluster.mirror; m < cluster.mirror + cluster.count; m++)
-		if (!strcmp(is_log ? m->log_uuid : m->dm_uuid, uuid))
-			return m;
+	REPLY_EACH(object, reply, kind)
+		if (!strcmp(object_get(object, kind), uuid))
+			return object;
 	return NULL;
 }
 
-/* Unlike clvmd, cmirrord notices at once when plain LVM deactivates a mirror on some node. */
-static void cmirrord_line(void *ctx, const char *key, const char *value)
+static bool clvmd_is_calm(void)
 {
-	struct reader *reader = ctx;
+	const struct object *node = cluster.clvmd.object;
 
-	kind_track(reader, key);
-	if (!strcmp(reader->kind, "cmirrord"))
-		node_line(key, value);
-	if (!strcmp(key, "log"))
-		reader->mirror = mirror_find(value, true);
-	if (!reader->mirror)
-		return;
-	if (!strcmp(reader->kind, "log") && !strcmp(key, "state"))
-		reader->mirror->is_served = !strcmp(value, "active");
-	else if (!strcmp(reader->kind, "member") && !strcmp(key, "log"))
-		reader->mirror->cmirrord_count++;
-	else if (!strcmp(key, "gone") && *value != '0')
-		reader->mirror->is_served = false;
+	for (const struct object *at = node; at < node + cluster.clvmd.count; at++)
+		if (object_is(at, "op") || *object_get(at, "warning") ||
+		    *object_get(at, "rollback"))
+			return false;
+	return object_number(node, "quorate") && list_count(node, "members");
+}
+
+static bool cmirrord_agrees(void)
+{
+	const struct object *node = cluster.cmirrord.object;
+
+	return cluster.cmirrord.count && object_number(node, "quorate") &&
+	       list_count(node, "members") == list_count(cluster.clvmd.object, "members");
+}
+
+/*
+ * Returns how many nodes use the log, or 0 unless it is in order. Unlike clvmd, cmirrord notices at
+ * once when plain LVM deactivates a mirror on some node.
+ */
+static unsigned int log_user_count(const char *log_uuid)
+{
+	const struct object *log = object_find(&cluster.cmirrord, "log", log_uuid);
+	unsigned int count = 0;
+
+	if (!log || strcmp(object_get(log, "state"), "active") != 0)
+		return 0;
+	REPLY_EACH(member, &cluster.cmirrord, "member") {
+		if (strcmp(object_get(member, "log"), log_uuid) != 0)
+			continue;
+		if (object_number(member, "gone"))
+			return 0;
+		count++;
+	}
+	return count;
 }
 
 static bool devices_read(void)
@@ -135,17 +100,22 @@ static bool devices_read(void)
 
 static bool cluster_read(void)
 {
-	struct reader first = { "", NULL }, second = first;
 	struct cm_errmsg err;
 
-	if (!cluster.is_read &&
-	    (ctl_client_call(CLVMD_SOCKET, "status", TIMEOUT_S, clvmd_line, &first, &err) ||
-	     !cluster.member_count || cluster.is_doubtful ||
-	     ctl_client_call(CMIRRORD_SOCKET, "levels", TIMEOUT_S, cmirrord_line, &second, &err) ||
-	     !devices_read()))
-		cluster.is_doubtful = true;
+	if (!cluster.is_read)
+		cluster.is_doubtful = clvmd_status(&cluster.clvmd, &err) || !clvmd_is_calm() ||
+			reply_ask(&cluster.cmirrord, CMIRRORD_SOCKET, "levels", TIMEOUT_S, &err) ||
+			!cmirrord_agrees() || !devices_read();
 	cluster.is_read = true;
 	return !cluster.is_doubtful;
+}
+
+static void cluster_forget(void)
+{
+	reply_free(&cluster.clvmd);
+	reply_free(&cluster.cmirrord);
+	args_free(&cluster.devices);
+	cluster.is_read = false;
 }
 
 bool activity_is_on(const struct vg_lv *lv, enum clvmd_scope scope)
@@ -154,17 +124,21 @@ bool activity_is_on(const struct vg_lv *lv, enum clvmd_scope scope)
 		.vg_name = lv->vg, .lv_name = lv->lv, .lv_uuid = lv->uuid, .lv_lock_args = "dlm",
 	};
 	enum lvmlockd_mode mode = LVMLOCKD_UN;
-	const struct known_mirror *m;
+	const struct object *m;
 	struct cm_errmsg ignored;
+	unsigned int users;
 
 	if (!lv->is_active_here || lv->has_snapshots || !*lv->dm_uuid ||
 	    private_devices_exist(lv->dm_uuid) || !cluster_read())
 		return false;
-	m = mirror_find(lv->dm_uuid, false);
-	if (!m || !m->is_served || m->is_parked || m->is_all != (scope != CLVMD_LOCAL))
+	m = object_find(&cluster.clvmd, "mirror", lv->dm_uuid);
+	users = m ? log_user_count(object_get(m, "log")) : 0;
+	if (!users || object_number(m, "parked") ||
+	    !strcmp(object_get(m, "scope"), "all") != (scope != CLVMD_LOCAL))
 		return false;
 	if (scope == CLVMD_ALL &&
-	    (m->clvmd_count != cluster.member_count || m->cmirrord_count != cluster.member_count))
+	    (users != list_count(cluster.clvmd.object, "members") ||
+	     users != list_count(m, "nodes")))
 		return false;
 	return !lvmlockd_query_lv_on(&lvmlockd_fd, &lock, &mode, &ignored) && mode == LVMLOCKD_SH;
 }
@@ -201,20 +175,21 @@ static bool is_starting_anywhere(const char *vg)
 		if (cluster_request(VG_QUESTION_S + 2, starting_line, &is_starting, &ignored,
 				    "vg-starting %s", vg))
 			is_starting = true;
-		if (cluster.is_read)	/* a start may have ended since */
-			memset(&cluster, 0, sizeof(cluster));
+		cluster_forget();	/* a start may have ended since */
 	}
 	return is_starting;
 }
 
 bool activity_is_off(const struct vg_lv *lv, enum clvmd_scope scope)
 {
-	const struct known_mirror *m;
+	const struct object *m;
 
 	if (lv->is_active_here || lv->has_snapshots || !*lv->dm_uuid ||
 	    autostart_is_pending(lv->vg) || (scope == CLVMD_ALL && is_starting_anywhere(lv->vg)) ||
 	    !cluster_read())
 		return false;
-	m = mirror_find(lv->dm_uuid, false);
-	return cluster.is_settled && (!m || !m->clvmd_count) && !has_leftover_devices(lv);
+	m = object_find(&cluster.clvmd, "mirror", lv->dm_uuid);
+	/* Once it has settled, clvmd has heard what every node runs. */
+	return object_number(cluster.clvmd.object, "settled") && (!m || !list_count(m, "nodes")) &&
+	       !has_leftover_devices(lv);
 }

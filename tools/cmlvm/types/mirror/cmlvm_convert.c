@@ -46,7 +46,7 @@ static int interrupted(const struct convert *c)
 /* For an edit that may place log copies. */
 static int copies_commit(const struct convert *c, struct lv_change change)
 {
-	struct args named = ARGS_EMPTY;
+	ARGS_AUTO named = {};
 	int rc = 0;
 
 	change.needs_log_copies = c->plan.log_copies == LOG_COPIES_NEEDED;
@@ -61,7 +61,6 @@ static int copies_commit(const struct convert *c, struct lv_change change)
 		rc = edit_commit(&c->lv, c->opts, change);
 	if (!rc && (c->plan.log_copies || (c->legs.log_copy.count && !c->plan.brings_new_log)))
 		log_copies_warn_not_separate(&c->lv);
-	args_free(&named);
 	return rc;
 }
 
@@ -187,7 +186,7 @@ static int leave_run(struct convert *c)
 {
 	bool was_exclusive = c->plan.split && !c->was_inactive &&
 			     clvmd_is_exclusive(c->lv.vg, c->lv.lv);
-	struct args leaving = ARGS_EMPTY;
+	ARGS_AUTO leaving = {};
 	struct lv_change change = {
 		.split = c->plan.split,
 		.is_test = opts_has(c->opts, "test"), .wants_sync = c->plan.needs_sync,
@@ -203,7 +202,6 @@ static int leave_run(struct convert *c)
 			args_add(&leaving, c->legs.log_copy.word[i]);
 	change.leave = args_tabbed(&leaving);
 	rc = edit_commit(&c->lv, c->opts, change);
-	args_free(&leaving);
 	if (rc)
 		return STOCK_FAILED;
 	if (change.is_test)

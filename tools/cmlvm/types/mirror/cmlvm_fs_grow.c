@@ -103,23 +103,18 @@ static bool is_possible(const struct vg_lv *lv, const struct opts *opts, struct 
 /* Always lvextend: another node may have extended the LV since the trial. */
 static int lv_extend(const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = args_of("lvextend");
 
-	args_add(&words, "lvextend");
 	opts_emit_without(opts, RESIZE_FS_OPTIONS, &words);
 	opts_emit_positional(opts, 0, &words);
-	code = spawn_wait("/proc/self/exe", &words);
-	args_free(&words);
-	return code;
+	return spawn_wait("/proc/self/exe", &words);
 }
 
 static int fs_extend(const struct vg_lv *lv, const struct mount *mount)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of(mount->grower->program);
 	int code;
 
-	args_add(&words, mount->grower->program);
 	if (mount->grower->option)
 		args_add(&words, mount->grower->option);
 	args_add(&words, mount->operand);
@@ -129,7 +124,6 @@ static int fs_extend(const struct vg_lv *lv, const struct mount *mount)
 			      "grown. To retry, run %s%s%s %s\n", lv->vg, lv->lv, words.word[0],
 			      words.count > 2 ? " " : "", words.count > 2 ? words.word[1] : "",
 			      mount->operand);
-	args_free(&words);
 	return code;
 }
 

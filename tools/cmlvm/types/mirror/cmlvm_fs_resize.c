@@ -19,10 +19,9 @@
 /* Without @size_sect, it checks the file system. */
 static int fsadm(const struct vg_lv *lv, const struct opts *opts, uint64_t size_sect)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of(settings_string("global/fsadm_executable", "/sbin/fsadm"));
 	int code;
 
-	args_add(&words, settings_string("global/fsadm_executable", "/sbin/fsadm"));
 	if (opts_has(opts, "test"))
 		args_add(&words, "--dry-run");
 	opts_emit_only(opts, "yes force verbose", &words);
@@ -31,7 +30,6 @@ static int fsadm(const struct vg_lv *lv, const struct opts *opts, uint64_t size_
 	if (size_sect)
 		args_addf(&words, "%" PRIu64 "K", size_sect / 2);
 	code = spawn_wait(words.word[0], &words);
-	args_free(&words);
 	if (!code || (!size_sect && code == FSADM_IS_MOUNTED))
 		return STOCK_OK;
 	(void)fprintf(stderr, "  Filesystem %s failed.\n", size_sect ? "resize" : "check");
@@ -41,10 +39,8 @@ static int fsadm(const struct vg_lv *lv, const struct opts *opts, uint64_t size_
 /* A reduction gets the size that the file system has got, whatever has happened since the trial. */
 static int lv_resize(const char *command, const struct opts *opts, uint64_t reduced_extents)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = args_of(command);
 
-	args_add(&words, command);
 	opts_emit_without(opts, reduced_extents ? RESIZE_FS_OPTIONS " size extents yes" :
 						  RESIZE_FS_OPTIONS, &words);
 	if (reduced_extents) {
@@ -54,9 +50,7 @@ static int lv_resize(const char *command, const struct opts *opts, uint64_t redu
 	if (reduced_extents && lvm_has(LVM_FS_CHECK))
 		args_add(&words, "--fs=ignore");
 	opts_emit_positional(opts, 0, &words);
-	code = spawn_wait("/proc/self/exe", &words);
-	args_free(&words);
-	return code;
+	return spawn_wait("/proc/self/exe", &words);
 }
 
 /* Newer LVM can resize it, but fsadm cannot. */

@@ -56,14 +56,13 @@ static bool is_refused(const struct vg_lv *lv, const struct opts *opts)
 /* Plain LVM can neither extend a mirrored store nor remove it. */
 static int stores_unmirror(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct args names = ARGS_EMPTY;
+	ARGS_AUTO names = {};
 	int code = STOCK_OK;
 
 	if (clvmd_is_running())
 		(void)stores_are_mirrored(lv, opts, &names);
 	for (size_t i = 0; code == STOCK_OK && i < names.count; i++)
 		code = store_unmirror(lv->vg, names.word[i], opts);
-	args_free(&names);
 	return code;
 }
 
@@ -129,7 +128,7 @@ static void question_observe(int level, const char *line)
  */
 static int command_validate(struct args *command, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	int code;
 
 	args_add_list(&words, (const char *const *)command->word);
@@ -140,7 +139,6 @@ static int command_validate(struct args *command, const struct opts *opts)
 		args_add(&words, "--yes");
 	code = stock_run(&words, NULL, NULL);
 	stock_observe(NULL);
-	args_free(&words);
 	if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
 	if (has_asked)
@@ -152,7 +150,7 @@ static int command_validate(struct args *command, const struct opts *opts)
 static void stores_remirror(const struct vg_lv *lv, const struct mir *before,
 			    const struct opts *opts)
 {
-	struct args mirrored = ARGS_EMPTY;
+	ARGS_AUTO mirrored = {};
 
 	(void)stores_are_mirrored(lv, opts, &mirrored);
 	for (uint32_t i = 0; lv->is_cow_origin && i < before->snapshot_count; i++) {
@@ -168,7 +166,6 @@ static void stores_remirror(const struct vg_lv *lv, const struct mir *before,
 			(void)fprintf(stderr, "  Snapshot %s/%s is mirrored again.\n", lv->vg,
 				      store->lv_name);
 	}
-	args_free(&mirrored);
 }
 
 /* Reads @lv again after a command of plain LVM. Returns false if it is gone. */
@@ -209,7 +206,7 @@ static int command_run(struct vg_lv *lv, const struct mir *before, const struct 
 
 int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct args *words)
 {
-	struct args command = ARGS_EMPTY;
+	ARGS_AUTO command = {};
 	struct mir *before = NULL;
 	int code = STOCK_OK;
 
@@ -222,7 +219,6 @@ int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct arg
 	}
 	code = code ?: command_run(lv, before, opts, &command);
 	mir_free(before);
-	args_free(&command);
 	return code;
 }
 

@@ -46,7 +46,7 @@ static void layout_read(const struct vg_model *model, const struct vg_lv *lv, st
 	if (!legs->log_pv.count || strncmp(legs->log_pv.word[0], log, strlen(log)) != 0)
 		return;
 	legs->log_copy = legs->log_pv;
-	legs->log_pv = (struct args)ARGS_EMPTY;
+	legs->log_pv = (struct args){};
 	pvs_add(model, &legs->log_copy, &legs->log_pv, legs->log_pv_end);
 }
 

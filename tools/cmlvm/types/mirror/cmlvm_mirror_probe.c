@@ -58,7 +58,7 @@ static int probe_metadata(struct lv_check *check, enum lv_state state)
 /* Plain LVM would run the mirrored stores together with their origin. */
 static int probe_stores(struct lv_check *check)
 {
-	struct args names = ARGS_EMPTY;
+	ARGS_AUTO names = {};
 	struct vg_lv store = *check->lv;
 	struct mirror_states states;
 	int holds = 0;
@@ -70,7 +70,6 @@ static int probe_stores(struct lv_check *check)
 			!states_allow_stock(&states, &check->detail);
 		mir_free(states.mir);
 	}
-	args_free(&names);
 	return holds;
 }
 

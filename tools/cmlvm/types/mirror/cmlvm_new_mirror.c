@@ -50,20 +50,18 @@ static int allocate(struct new_mirror *new, bool defers_log, bool is_partial)
 {
 	static const char *const noise[] = { " not zeroed.", "\" created." };
 	const char *name = opts_value(new->opts, "name");
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of("lvcreate", "--type=mirror", "--activate=n", "--zero=n", "--yes",
+				  "--wipesignatures=n", STOCK_NOT_SILENT, ("--addtag=" MIR_TAG_NEW),
+				  ("--addtag=" MIR_TAG_CREATING));
 	struct lv_path path;
 	int code;
 
-	args_add_all(&words, "lvcreate", "--type=mirror", "--activate=n", "--zero=n", "--yes",
-		     "--wipesignatures=n", STOCK_NOT_SILENT, ("--addtag=" MIR_TAG_NEW),
-		     ("--addtag=" MIR_TAG_CREATING));
 	opts_emit_without(new->opts, new->copies || defers_log ? DECIDED_HERE " mirrorlog" :
 			  DECIDED_HERE, &words);
 	if (defers_log)
 		args_add_all(&words, "--corelog", is_partial ? SHADOW_ABSENT_LEGS : NULL);
 	opts_emit_positional(new->opts, 0, &words);
 	code = metadata_run(new->lv->vg, &words, new->opts);
-	args_free(&words);
 	stock_messages_print_except(noise, CM_ARRAY_COUNT(noise));
 	if (name && resolve_lv(name, new->lv->vg, &path))
 		memcpy(new->lv->lv, path.lv, sizeof(path.lv));
@@ -77,18 +75,16 @@ static int allocate(struct new_mirror *new, bool defers_log, bool is_partial)
 /* Named extents may hold the data of a removed LV, so nothing is discarded. */
 static int shrink(const struct new_mirror *new, const char *command, const char *option)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of(command, "--yes", option,
+				  lvm_has(LVM_FS_CHECK) ? "--fs=ignore" : NULL);
 	int code;
 
-	args_add_all(&words, command, "--yes", option,
-		     lvm_has(LVM_FS_CHECK) ? "--fs=ignore" : NULL);
 	settings_emit(new->opts, "global/activation=0 devices/issue_discards=0", &words);
 	opts_emit_only(new->opts, "autobackup " OPTS_BUT_CONFIG, &words);
 	args_addf(&words, "%s/%s", new->lv->vg, new->lv->lv);
 	code = metadata_run(new->lv->vg, &words, new->opts);
 	if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
-	args_free(&words);
 	return code;
 }
 
@@ -206,7 +202,7 @@ static int complete(struct new_mirror *new, bool may_shorten)
 	const struct vg_model *model = metadata_model(new->lv->vg, new->opts);
 	struct log_request log = { .is_new = true };
 	struct draft d;
-	struct args named = ARGS_EMPTY;
+	ARGS_AUTO named = {};
 	uint64_t extent_bytes;
 	int code;
 
@@ -232,7 +228,6 @@ static int complete(struct new_mirror *new, bool may_shorten)
 		code = draft_commit(new, &d);
 	else if (code == NEEDS_SHORTER_LEGS)
 		code = legs_shorten(new, &d, extent_bytes);
-	args_free(&named);
 	draft_close(&d);
 	return code;
 }

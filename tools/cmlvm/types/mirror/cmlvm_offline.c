@@ -70,8 +70,7 @@ struct plain_command {
 static bool plain_fits(const void *ctx, const struct args *pvs)
 {
 	const struct plain_command *command = ctx;
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = {};
 
 	args_add_list(&words, (const char *const *)command->words->word);
 	args_add_list(&words, (const char *const *)pvs->word);
@@ -79,9 +78,7 @@ static bool plain_fits(const void *ctx, const struct args *pvs)
 		args_add(&words, "--test");
 	if (!opts_has(command->opts, "yes"))
 		args_add(&words, "--yes");
-	code = stock_run(&words, NULL, NULL);
-	args_free(&words);
-	return code == STOCK_OK;
+	return stock_run(&words, NULL, NULL) == STOCK_OK;
 }
 
 /* Without the rest of an offline array, plain LVM would put two legs on another. */
@@ -133,12 +130,8 @@ void offline_avoid(struct args *words, const struct vg_lv *lv, const struct opts
 
 int offline_avoiding_exec(char **argv, const struct vg_lv *lv, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = args_of_list((const char *const *)argv);
 
-	args_add_list(&words, (const char *const *)argv);
 	offline_avoid(&words, lv, opts);
-	code = stock_exec(words.word);
-	args_free(&words);
-	return code;
+	return stock_exec(words.word);
 }

@@ -29,7 +29,7 @@ bool partial_activation_is_refused(const struct opts *opts)
 {
 	const char *activate = opts_value(opts, "activate");
 	bool is_by_vg = !strcmp(opts->argv[0], "vgchange"), is_refused = false;
-	struct vg_lvs lvs = { NULL, 0 };
+	VG_LVS_AUTO lvs = {};
 
 	if ((!is_by_vg && strcmp(opts->argv[0], "lvchange") != 0) || !activate ||
 	    !strchr(activate, 'y') ||
@@ -46,7 +46,6 @@ bool partial_activation_is_refused(const struct opts *opts)
 				      "the kernel would hang. Use cmirrorctl rescue %s.\n", lv->vg,
 				      lv->lv, lv->vg);
 	}
-	vg_lvs_free(&lvs);
 	return is_refused;
 }
 
@@ -68,13 +67,10 @@ static bool has_returned_pv(const char *vg, const struct opts *opts)
 	return false;
 }
 
-static void partial_add(void *dm_names, const char *line)
+static void partial_add(void *dm_names, char **field)
 {
-	char *copy = cmlvm_strdup(line), *field[2];
-
-	if (vg_row_split(copy, field, 2) && strchr(field[0], '/') && !strcmp(field[1], "partial"))
+	if (strchr(field[0], '/') && !strcmp(field[1], "partial"))
 		args_add(dm_names, strrchr(field[0], '/') + 1);
-	free(copy);
 }
 
 static void pvs_restore(const struct vg_lv *lv)
@@ -92,7 +88,7 @@ static void pvs_restore(const struct vg_lv *lv)
 void partial_pvs_restore(const struct vg_lvs *lvs, const struct opts *opts)
 {
 	const char *mode = opts_value(opts, "activate"), *read = "", *done = "";
-	struct args partial = ARGS_EMPTY;
+	ARGS_AUTO partial = {};
 
 	/* The worker finds devices by lvm.conf, and needs clvmd to recognize a restored PV. */
 	if (!mode || !strchr(mode, 'y') ||
@@ -113,5 +109,4 @@ void partial_pvs_restore(const struct vg_lvs *lvs, const struct opts *opts)
 			pvs_restore(lv);
 		}
 	}
-	args_free(&partial);
 }

@@ -275,13 +275,12 @@ static int plan_split(const struct vg_lv *lv, const struct legs *legs, const str
 static int plan_fewer(const struct vg_lv *lv, const struct legs *legs, unsigned int count,
 		      struct plan *plan)
 {
-	struct args leaving = ARGS_EMPTY;
+	ARGS_AUTO leaving = {};
 
 	if (named_check(lv, legs, 1) != STOCK_OK)
 		return STOCK_FAILED;
 	legs_leaving(legs, count, &leaving);
 	plan->needs_sync = args_hold(&leaving, *legs->leg_lv.word);
-	args_free(&leaving);
 	plan->step = PLAN_LEAVE;
 	plan->leaving_count = count;
 	return STOCK_OK;

@@ -229,11 +229,8 @@ enum policy_verdict policy_judge(const struct vg_lv *vg, struct opts *opts)
 int policy_exec_exempt(const struct vg_lv *vg, const struct opts *opts)
 {
 	char **argv = opts->argv;
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = args_of(*argv, ("--addtag=" POLICY_TAG_EXEMPT));
 
-	args_add(&words, *argv);
-	args_add(&words, "--addtag=" POLICY_TAG_EXEMPT);
 	if (!opts->is_malformed && opts_count(opts, "mirrors") == 1 &&
 	    has_value(opts, "mirrors", "0")) {
 		opts_emit_without(opts, "mirrors", &words); /* LVM rejects -m0 for some types */
@@ -242,7 +239,5 @@ int policy_exec_exempt(const struct vg_lv *vg, const struct opts *opts)
 		while (*++argv)
 			args_add(&words, *argv);
 	}
-	code = offline_avoiding_exec(words.word, vg, opts);
-	args_free(&words);
-	return code;
+	return offline_avoiding_exec(words.word, vg, opts);
 }

@@ -24,17 +24,15 @@ static int metadata_change(struct task *task)
 {
 	const struct opts *opts = task->opts;
 	const struct vg_lv *lv = &task->lv;
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of("lvchange");
 	int code;
 
-	args_add(&words, "lvchange");
 	opts_emit_only(opts, OPTS_LV_PROPERTIES " autobackup yes force test " OPTS_EVERYWHERE,
 		       &words);
 	if (skip_tag_removal(opts))
 		args_add(&words, skip_tag_removal(opts));
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	code = stock_run(&words, NULL, NULL);
-	args_free(&words);
 	stock_messages_print(STOCK_SHOW_ALL);
 	if (code == STOCK_OK && opts_has(opts, "minor"))
 		fprintf(stderr, "  WARNING: --minor: %s/%s gets that device number only when it is "

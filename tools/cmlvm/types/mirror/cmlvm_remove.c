@@ -17,17 +17,13 @@
 
 static int stock_remove(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = args_of("lvremove");
 
-	args_add(&words, "lvremove");
 	if (in_use_holds_locks() && !opts_has(opts, "lockopt"))
 		args_add(&words, "--lockopt=skiplv");
 	opts_emit_without(opts, "select verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	code = stock_run(&words, NULL, NULL);
-	args_free(&words);
-	return code;
+	return stock_run(&words, NULL, NULL);
 }
 
 /* LVM discards only on the PVs that it has. */
@@ -35,7 +31,7 @@ int mirror_defer_discards(const struct vg_lv *lv, const struct opts *opts)
 {
 	const struct vg_model *model = settings_bool("devices/issue_discards", false) &&
 		!opts_has(opts, "test") ? metadata_model(lv->vg, opts) : NULL;
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	struct mir *mir = vg_model_mir(model, vg_lv_top(lv));
 	char *command = mir ? discards_command(mir, model->pvs, true) : NULL;
 	int code;
@@ -46,7 +42,6 @@ int mirror_defer_discards(const struct vg_lv *lv, const struct opts *opts)
 	args_split(&words, command, "\t");
 	opts_emit_only(opts, "autobackup " OPTS_EVERYWHERE, &words);
 	code = stock_run(&words, NULL, NULL);
-	args_free(&words);
 	free(command);
 	return code;
 }

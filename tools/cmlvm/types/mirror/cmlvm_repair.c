@@ -2,10 +2,7 @@
 /* cmlvm_repair.c - lvconvert --repair of a live mirror. */
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
-#include "lib/daemon/ctl.h"
-#include "lib/daemon/paths.h"
 #include "lib/lvm/fault_policy.h"
 #include "lib/mirror/redundancy.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
@@ -18,10 +15,9 @@
 #include "tools/cmlvm/ops/lv_check.h"
 #include "tools/cmlvm/types/mirror/cmlvm_convert.h"
 #include "tools/cmlvm/types/mirror/cmlvm_newlegs.h"
+#include "tools/cmlvm/types/mirror/cmlvm_stall.h"
 #include "tools/cmlvm/types/mirror/cmlvm_store.h"
 #include "tools/common/cmlvm_ask.h"
-
-#define STATUS_TIMEOUT_S 10
 
 struct repair {
 	const struct mirror_states *states;
@@ -74,7 +70,7 @@ int repair_reread(struct convert *c, struct mirror_states *states)
 	int code = STOCK_OK;
 
 	if (states->mir) {
-		c->legs.failed_pv = (struct args)ARGS_EMPTY;
+		c->legs.failed_pv = (struct args){};
 		legs_free(&c->legs);
 		code = change_find(c->opts, 0, &c->lv) &&
 		       (!c->lv.is_snapshot || store_find(&c->lv, c->opts, &c->lv)) ?
@@ -137,7 +133,7 @@ static bool wants_log_copies(const struct convert *c, const struct repair *r,
 static int lost_commit(struct convert *c, const struct repair *r, const struct newlegs *new)
 {
 	const struct mir *mir = r->states->mir;
-	struct args leaving = ARGS_EMPTY;
+	ARGS_AUTO leaving = {};
 	struct lv_change change = {
 		.is_repair = true,
 		.is_replace = r->is_replace, .is_unasked = opts_has(c->opts, "usepolicies"),
@@ -164,13 +160,12 @@ static int lost_commit(struct convert *c, const struct repair *r, const struct n
 			c->legs.failed_pv.word[0]);
 	for (size_t i = 0; !rc && !change.is_test && i < leaving.count; i++)
 		printf("  Removed %s/%s, which was out of use.\n", c->lv.vg, leaving.word[i]);
-	args_free(&leaving);
 	return rc ? STOCK_FAILED : STOCK_OK;
 }
 
 static int lost_replace(struct convert *c, const struct repair *r)
 {
-	struct newlegs new = { .leg = ARGS_EMPTY };
+	struct newlegs new = { .leg = {} };
 	int code;
 
 	if (!opts_has_any(c->opts, "usepolicies test"))
@@ -242,21 +237,6 @@ static void result_print(const struct convert *c, const struct repair *r)
 
 /* ---- a disk that is there, and fails ---- */
 
-struct failure {
-	char name[128];		/* of the node that the lines are about */
-	char node[128];		/* where the only log has failed; "" = nowhere */
-};
-
-static void status_line(void *ctx, const char *key, const char *value)
-{
-	struct failure *f = ctx;
-
-	if (!strcmp(key, "name"))
-		snprintf(f->name, sizeof(f->name), "%s", value);
-	if (!strcmp(key, "log_failed") && !strcmp(value, "1") && *f->name && !*f->node)
-		memcpy(f->node, f->name, sizeof(f->node));
-}
-
 /*
  * lvm repairs what it misses. A disk that can be read, and fails writes, it does not miss, and the
  * writers wait for it all the same. Stock lvm goes by the kernel then, which knows of this node
@@ -264,19 +244,17 @@ static void status_line(void *ctx, const char *key, const char *value)
  */
 static int whole_say(const struct convert *c)
 {
-	char uuid[CTL_REQ_MAX / 2], request[CTL_REQ_MAX] = "status";
-	struct failure f = { .name = "" };
-	struct cm_errmsg err;
+	REPLY_AUTO status = {};
 
-	if (vg_lv_log_uuid(&c->lv, uuid, sizeof(uuid)) &&
-	    !ctl_req_add(request, sizeof(request), "uuid", uuid) &&
-	    !ctl_client_call(CMIRRORD_SOCKET, request, STATUS_TIMEOUT_S, status_line, &f, &err) &&
-	    *f.node) {
+	(void)log_status_ask(&c->lv, reply_add, &status);
+	for (const struct object *at = status.object; at < status.object + status.count; at++) {
+		if (!object_number(at, "log_failed") || !*object_get(at, "name"))
+			continue;
 		fprintf(stderr,
 			"  lvm finds all disks of %s/%s, and one of them fails on %s: hide that "
 			"one from lvm on all nodes (devices/global_filter in lvm.conf, or lvm "
 			"lvmdevices --deldev), then retry.\n",
-			c->lv.vg, c->lv.lv, f.node);
+			c->lv.vg, c->lv.lv, object_get(at, "name"));
 		return STOCK_FAILED;
 	}
 	printf("  Volume %s/%s is consistent. Nothing to repair.\n", c->lv.vg, c->lv.lv);

@@ -116,13 +116,12 @@ static unsigned int needed_count(const struct replace *r)
 
 static int tag_change(const struct replace *r, const char *verb, const char *tag)
 {
-	struct args option = ARGS_EMPTY;
+	ARGS_AUTO option = {};
 	int code = STOCK_OK;
 
 	args_addf(&option, "--%stag=%s", verb, tag);
 	if (!opts_has(r->convert->opts, "test"))
 		code = act_stock("lvchange", option.word[0], &r->convert->lv, r->convert->opts);
-	args_free(&option);
 	return code;
 }
 
@@ -165,7 +164,7 @@ static int step_end(struct replace *r, int code)
 static int legs_remove(struct replace *r, uint32_t legs)
 {
 	const struct convert *c = r->convert;
-	struct args leaving = ARGS_EMPTY;
+	ARGS_AUTO leaving = {};
 	int rc;
 
 	for_each_leg(nr, legs)
@@ -173,7 +172,6 @@ static int legs_remove(struct replace *r, uint32_t legs)
 	rc = edit_commit(&c->lv, c->opts, (struct lv_change){
 		.leave = args_tabbed(&leaving), .wants_sync = true,
 		.is_replace = true, .is_test = opts_has(c->opts, "test") });
-	args_free(&leaving);
 	return step_end(r, rc ? STOCK_FAILED : STOCK_OK);
 }
 

@@ -355,7 +355,7 @@ static int log_renew(const char *vg, const char *name, const struct opts *opts)
 
 static int edited_restore(const struct restore *restore, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	int code = STOCK_FAILED;
 	char path[64];
 
@@ -367,7 +367,6 @@ static int edited_restore(const struct restore *restore, const struct opts *opts
 	else
 		code = stock_spawn(&words);
 	(void)unlink(path);
-	args_free(&words);
 	if (code != STOCK_OK || opts_has(opts, "test"))
 		return code;
 	interrupts_defer();

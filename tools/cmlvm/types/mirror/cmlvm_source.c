@@ -63,13 +63,12 @@ static int first_check(struct order *o)
 
 static int commit_online(const struct order *o)
 {
-	struct args names = ARGS_EMPTY;
+	ARGS_AUTO names = {};
 	int r;
 
 	for_each_leg(nr, o->first)
 		args_add(&names, o->states.mir->leg[nr].lv_name);
 	r = edit_commit(o->lv, o->opts, (struct lv_change){ .source = args_tabbed(&names) });
-	args_free(&names);
 	return r ? STOCK_FAILED : STOCK_OK;
 }
 

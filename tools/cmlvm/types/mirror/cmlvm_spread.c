@@ -169,8 +169,7 @@ static bool arrays_cling(const struct vg_lv *lv, const struct legs *legs, struct
 
 		(void)snprintf(tag, sizeof(tag), ARRAY_TAG "%s",
 			       pv_array(domains_arrays(), pv->uuid));
-		if (!args_hold(&tags, tag))
-			args_add(&tags, tag);
+		args_add_once(&tags, tag);
 	}
 	given = given ? strdupa(given) : NULL;
 	cling_tags_set(opts, &tags);

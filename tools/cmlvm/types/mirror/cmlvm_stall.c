@@ -33,15 +33,14 @@ static void status_line(void *ctx, const char *key, const char *value)
 		(void)legs_report_take(&recovery->legs, key, value);
 }
 
-static bool recovery_read(const struct vg_lv *lv, struct recovery *recovery)
+bool log_status_ask(const struct vg_lv *lv, ctl_line_fn *line, void *ctx)
 {
 	char uuid[KABI_UUID_BYTES], request[CTL_REQ_MAX] = "status";
 	struct cm_errmsg ignored;
 
 	return vg_lv_log_uuid(lv, uuid, sizeof(uuid)) &&
 	       !ctl_req_add(request, sizeof(request), "uuid", uuid) &&
-	       !ctl_client_call(CMIRRORD_SOCKET, request, STATUS_TIMEOUT_S, status_line, recovery,
-				&ignored);
+	       !ctl_client_call(CMIRRORD_SOCKET, request, STATUS_TIMEOUT_S, line, ctx, &ignored);
 }
 
 /* Leaves @why alone if there is no cause. */
@@ -72,7 +71,7 @@ static struct cm_errmsg cause_find(struct stall *stall, const struct vg_lv *lv, 
 	struct recovery recovery = { .cause = "" };
 	struct cm_errmsg why = { .text = "" };
 
-	if (recovery_read(lv, &recovery))
+	if (log_status_ask(lv, status_line, &recovery))
 		recovery_explain(&recovery, &why);
 	else if (now_ms >= stall->progress_ms + UNEXPLAINED_MS)
 		cm_err_set(&why, "cmirrord does not say why; run cmirrorctl doctor");

@@ -4,6 +4,7 @@
 #define CMLVM_STALL_H
 
 #include "base/err.h"
+#include "lib/daemon/ctl.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
 /* Starts zeroed. Times are of cm_clock_ms(). */
@@ -19,5 +20,8 @@ struct stall {
  * new cause at once, and a known one if @repeats.
  */
 void stall_watch(struct stall *stall, const struct vg_lv *lv, uint64_t done, bool repeats);
+
+/* Passes cmirrord's status of the log of @lv to @line. False if there is none. */
+bool log_status_ask(const struct vg_lv *lv, ctl_line_fn *line, void *ctx);
 
 #endif

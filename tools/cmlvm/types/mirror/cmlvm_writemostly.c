@@ -56,7 +56,7 @@ static int argument_apply(struct plan *plan, const char *value)
 /* Tags of legs that the mirror no longer has go, too. */
 static int tags_commit(const struct plan *plan, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY, wanted = ARGS_EMPTY;
+	ARGS_AUTO words = {}, wanted = {};
 	int code = STOCK_OK;
 
 	args_add(&words, "lvchange");
@@ -80,8 +80,6 @@ static int tags_commit(const struct plan *plan, const struct opts *opts)
 		code = stock_run(&words, NULL, NULL);
 		stock_messages_print(STOCK_SHOW_ALL);
 	}
-	args_free(&wanted);
-	args_free(&words);
 	return code;
 }
 

@@ -33,17 +33,15 @@
 
 /* ---- what the command line means ---- */
 
-static void source_row(void *ctx, const char *line)
+static void source_row(void *ctx, char **field)
 {
-	char *copy = cmlvm_strdup(line), *field[4];
 	struct pvmove *move = ctx;
 
-	if (vg_row_split(copy, field, 4) && !strcmp(field[2], "dlm")) {
+	if (!strcmp(field[2], "dlm")) {
 		(void)snprintf(move->vg, sizeof(move->vg), "%s", field[0]);
 		(void)snprintf(move->pv_uuid, sizeof(move->pv_uuid), "%s", field[1]);
 		(void)snprintf(move->pv_name, sizeof(move->pv_name), "%s", field[3]);
 	}
-	free(copy);
 }
 
 /* False if the arguments are wrong, or name nothing in a VG with DLM locks. */
@@ -244,7 +242,7 @@ static int plain_lvs_move(const struct pvmove *move)
 	int code = STOCK_OK;
 
 	for (size_t i = 0; code == STOCK_OK && i < move->plain_lvs.count; i++) {
-		struct args words = ARGS_EMPTY;
+		ARGS_AUTO words = {};
 
 		args_add(&words, "pvmove");
 		opts_emit_without(move->opts, i + 1 < move->plain_lvs.count ?
@@ -254,7 +252,6 @@ static int plain_lvs_move(const struct pvmove *move)
 		opts_emit_positional(move->opts, 0, &words);
 		offline_avoid(&words, &vg, move->opts);
 		code = stock_spawn(&words);
-		args_free(&words);
 	}
 	return code;
 }
@@ -358,7 +355,7 @@ static int attempt(struct opts *opts, bool is_repeated)
 	/* A forwarded command has waited for its turn, and its user may have named no LV. */
 	struct pvmove move = { .opts = opts, .ranges = "", .is_repeated = is_repeated,
 			       .may_be_done = is_repeated || forward_is_received() };
-	struct vg_lvs lvs = { NULL, 0 };
+	VG_LVS_AUTO lvs = {};
 	const char *vg = move.vg;
 	struct opts of_vg = *opts;
 	int code;
@@ -375,7 +372,6 @@ static int attempt(struct opts *opts, bool is_repeated)
 		if (lv->is_snapshot && (change_is_live(lv) || stores_are_mirrored(lv, opts, NULL)))
 			(void)store_find(lv, opts, lv);
 	move.job = cmlvm_alloc(lvs.count + 1, sizeof(*move.job));
-	move.remote.lv = cmlvm_alloc(lvs.count + 1, sizeof(*move.remote.lv));
 	code = dispatch(&move, &lvs);
 	for_each_job(job, &move)
 		if (move_job_close(job, opts) != STOCK_OK)
@@ -386,7 +382,6 @@ static int attempt(struct opts *opts, bool is_repeated)
 	vg_lvs_free(&move.remote);
 	free(move.job);
 	args_free(&move.plain_lvs);
-	vg_lvs_free(&lvs);
 	return code;
 }
 

@@ -17,32 +17,22 @@ struct sources {
 	struct args here, elsewhere;
 };
 
-static void source_add(void *ctx, const char *line)
+static void source_add(void *ctx, char **field)
 {
-	char *copy = cmlvm_strdup(line), *field[2];
 	struct sources *found = ctx;
 	const char *named = found->move->pv_name;
 
-	if (vg_row_split(copy, field, 2) && *field[0] && (!*named || !strcmp(named, field[0]))) {
-		struct args *list = *field[1] ? &found->here : &found->elsewhere;
-
-		if (!args_hold(list, field[0]))
-			args_add(list, field[0]);
-	}
-	free(copy);
+	if (*field[0] && (!*named || !strcmp(named, field[0])))
+		args_add_once(*field[1] ? &found->here : &found->elsewhere, field[0]);
 }
 
 static int source_abort(const char *source, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = args_of("pvmove");
 
-	args_add(&words, "pvmove");
 	opts_emit_without(opts, "ignoreactivationskip", &words);
 	resolve_pv_emit(source, "", &words);
-	code = stock_spawn(&words);
-	args_free(&words);
-	return code;
+	return stock_spawn(&words);
 }
 
 int pvmove_abort_plain(const struct pvmove *move, int code)

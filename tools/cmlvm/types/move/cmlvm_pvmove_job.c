@@ -207,18 +207,14 @@ static int unwrap(const void *ctx, const char *text, char **edited, struct cm_er
 static int plain_run(const char *command, const char *option, const char *vg, const char *lv,
 		     const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of(command, option, "--lockopt=skiplv");
 	int code;
 
-	args_add(&words, command);
-	args_add(&words, option);
-	args_add(&words, "--lockopt=skiplv");
 	opts_emit_only(opts, "autobackup " OPTS_EVERYWHERE, &words);
 	args_addf(&words, "%s/%s", vg, lv);
 	code = stock_run(&words, NULL, NULL);
 	if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
-	args_free(&words);
 	return code;
 }
 

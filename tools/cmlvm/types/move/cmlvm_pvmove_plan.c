@@ -61,7 +61,7 @@ bool pvmove_is_remote(struct pvmove *move, const struct vg_lv *lv)
 		return true;
 	if (!forward_target(lv, move->opts, &node))
 		return false;
-	move->remote.lv[move->remote.count++] = *lv;
+	(void)vg_lvs_add(&move->remote, lv);
 	return true;
 }
 
@@ -97,21 +97,18 @@ static int ranges_read(struct planner *p)
 	return STOCK_OK;
 }
 
-static void owner_row(void *ctx, const char *line)
+static void owner_row(void *ctx, char **field)
 {
-	char *copy = cmlvm_strdup(line), *field[4];
 	struct planner *p = ctx;
 
-	if (vg_row_split(copy, field, 4) && *field[0]) {
+	if (*field[0]) {
 		const char *name = *field[1] ? vg_top_name(field[1]) : vg_brackets_drop(field[0]);
 		uint64_t start = strtoull(field[2], NULL, 10);
 		uint64_t end = MIN(start + strtoull(field[3], NULL, 10), p->selected.count);
 
-		if (start < end && bits_any_range(&p->selected, start, end) &&
-		    !args_hold(&p->owners, name))
-			args_add(&p->owners, name);
+		if (start < end && bits_any_range(&p->selected, start, end))
+			args_add_once(&p->owners, name);
 	}
-	free(copy);
 }
 
 /* Appends the selected extents of @seg to @tag, unless that is NULL. Returns their number. */
@@ -377,9 +374,7 @@ static int move_here(struct task *task)
 
 static int move_there(struct task *task)
 {
-	struct vg_lvs *remote = &((struct planner *)task->ctx)->move->remote;
-
-	remote->lv[remote->count++] = task->lv;
+	(void)vg_lvs_add(&((struct planner *)task->ctx)->move->remote, &task->lv);
 	return STOCK_OK;
 }
 
@@ -494,14 +489,13 @@ static int source_find(struct planner *p)
 static int reports_read(struct planner *p)
 {
 	const struct opts *opts = p->move->opts;
-	struct args source = ARGS_EMPTY;
+	ARGS_AUTO source = {};
 	int code;
 
 	p->pv = cmlvm_alloc(p->pvs->count, sizeof(*p->pv));
 	resolve_pv_emit(p->source->path, "", &source);
 	code = vg_report_pvs("lv_name,lv_parent,pvseg_start,pvseg_size", source.word[0], opts,
 			 owner_row, p);
-	args_free(&source);
 	for_each_pv(pv, p->model)
 		p->pv[p->pv_count++] = (struct candidate){
 			.name = pv->path, .uuid = pv->uuid, .tags = vg_model_pv_tags(p->model, pv),

@@ -28,19 +28,17 @@ static bool is_selected(const struct opts *opts, const char *vg, char *lv, char 
 							 !strcmp(path.lv, vg_top_name(parent))));
 }
 
-static void source_row(void *ctx, const char *line)
+static void source_row(void *ctx, char **field)
 {
-	char *copy = cmlvm_strdup(line), *field[6];
 	struct tag_move *move = ctx;
 
-	if (vg_row_split(copy, field, 6) && !strcmp(field[2], "dlm") && *field[3] &&
+	if (!strcmp(field[2], "dlm") && *field[3] &&
 	    !args_hold(&move->source, field[0]) &&
 	    !(move->passes && pvmove_names_destination(move->opts, field[0], field[5])) &&
 	    is_selected(move->opts, field[1], field[3], field[4])) {
 		args_add(&move->source, field[0]);
 		args_add(&move->vg, field[1]);
 	}
-	free(copy);
 }
 
 static int destinations_add(struct tag_move *move, const char *vg)

@@ -71,7 +71,7 @@ int origin_read(const struct vg_lv *lv, const struct opts *opts, struct origin *
 static void merging_add(struct vg_lvs *lvs, const char *vg, const struct opts *opts)
 {
 	const struct vg_model *model = metadata_model_quietly(vg, opts);
-	struct args names = ARGS_EMPTY;
+	ARGS_AUTO names = {};
 	struct vg_lv found;
 
 	if (!model)
@@ -79,17 +79,9 @@ static void merging_add(struct vg_lvs *lvs, const char *vg, const struct opts *o
 	for_each_lv(lv, model->graph)
 		if (lv_is_merging(lv))
 			args_addf(&names, "%s/%s", vg, lv->name);
-	for (size_t i = 0; i < names.count; i++) {
-		struct vg_lv *grown;
-
-		if (!change_find_name(opts, names.word[i], &found) || !found.is_snapshot)
-			continue;
-		grown = realloc(lvs->lv, (lvs->count + 1) * sizeof(*grown));
-		CM_ASSERT(grown);
-		lvs->lv = grown;
-		grown[lvs->count++] = found;
-	}
-	args_free(&names);
+	for (size_t i = 0; i < names.count; i++)
+		if (change_find_name(opts, names.word[i], &found) && found.is_snapshot)
+			(void)vg_lvs_add(lvs, &found);
 }
 
 void origins_add_merging(struct vg_lvs *lvs, const struct opts *opts)

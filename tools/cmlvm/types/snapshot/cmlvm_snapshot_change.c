@@ -127,14 +127,19 @@ struct store_extension {
 	int confined;		/* the result of spread_confine() */
 };
 
-/* Does it lack room, and fit without its move and with the one leg that @unmirror keeps? */
+/*
+ * Does it lack room, and fit without its move and with the one leg that @unmirror keeps? The first
+ * trial is repeated, so that a passing error cannot cost the mirror.
+ */
 static bool fits_only_unmirrored(const struct store_extension *e, const struct opts *opts,
 				 struct lv_change *unmirror)
 {
-	return !opts_has(opts, "test") &&
-	       (e->confined ? e->confined == -ENOSPC :
-			      !store_room_fits(e->lv, &e->apart) && allocator_lacks_room()) &&
-	       store_room_find_leg(e->store, opts, unmirror);
+	if (opts_has(opts, "test"))
+		return false;
+	if (e->confined)
+		return e->confined == -ENOSPC && store_room_find_leg(e->store, opts, unmirror);
+	return !store_room_fits(e->lv, &e->apart) &&
+	       store_room_find_leg(e->store, opts, unmirror) && !store_room_fits(e->lv, &e->apart);
 }
 
 /* Only --force gives up the mirror for room, as clvmd does for a store that would overflow. */
@@ -147,7 +152,7 @@ static int mirrored_extend(const struct vg_lv *lv, const struct vg_lv *store, st
 	int code;
 
 	opts_without(opts, "", &e.apart);
-	e.apart.plain = (struct args)ARGS_EMPTY;
+	e.apart.plain = (struct args){};
 	e.confined = spread_confine(store, &e.apart);
 	if (!is_forced || !fits_only_unmirrored(&e, opts, &unmirror)) {
 		code = e.confined ? spread_refuse(store, opts, e.confined) :

@@ -178,7 +178,7 @@ static uint64_t extents_asked(const struct creation *c)
 {
 	const char *size = opts_value(c->opts, "size"), *extents = opts_value(c->opts, "extents");
 	uint64_t bytes, count = 0, extent_sect = c->origin.extent_sect;
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = {};
 	struct allocation allocation;
 	char *end;
 
@@ -194,7 +194,6 @@ static uint64_t extents_asked(const struct creation *c)
 	for (size_t i = 0; i < allocation.count; i++)
 		count += allocation.area[i].extent_count;
 	free(allocation.area);
-	args_free(&words);
 	return count;
 }
 
@@ -238,16 +237,13 @@ static void size_note_print(void *ctx, const char *line)
 
 static int store_try(const struct creation *c)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = {};
 
 	store_command(c, c->lv.lv, &words);
 	args_add(&words, "--test");
 	args_add(&words, "--yes");
 	opts_emit_only(c->opts, OPTS_EVERYWHERE, &words);
-	code = metadata_run(c->lv.vg, &words, c->opts);
-	args_free(&words);
-	return code;
+	return metadata_run(c->lv.vg, &words, c->opts);
 }
 
 static bool store_fits(const void *creation, const struct args *pvs)
@@ -293,7 +289,7 @@ static int test_run(struct creation *c)
 		stock_rows(size_note_print, NULL);
 	else
 		stock_messages_print(STOCK_SHOW_ERRORS);
-	if (code != STOCK_OK && stock_messages_hold("nsufficient"))
+	if (code != STOCK_OK && allocator_lacks_room())
 		policy_explain_snapshots(&c->lv, c->opts);
 	return code;
 }
@@ -305,7 +301,7 @@ int creation_check(struct creation *c)
 
 int creation_change(struct creation *c, struct lv_change *change)
 {
-	struct args make = ARGS_EMPTY, named = ARGS_EMPTY;
+	ARGS_AUTO make = {}, named = {};
 	char temporary[VG_NAME_MAX + 16];
 
 	if (c->legs && newlegs_named_pvs(&c->lv, c->opts, &named) != STOCK_OK)
@@ -319,8 +315,6 @@ int creation_change(struct creation *c, struct lv_change *change)
 		.make = args_tabbed(&make), .store_legs = c->legs,
 		.needs_log_copies = c->legs, .log_pvs = args_tabbed(&named),
 	};
-	args_free(&named);
-	args_free(&make);
 	return STOCK_OK;
 }
 

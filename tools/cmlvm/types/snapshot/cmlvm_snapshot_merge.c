@@ -39,20 +39,15 @@
 #include "tools/cmlvm/types/snapshot/cmlvm_merge_prepare.h"
 #include "tools/cmlvm/types/snapshot/cmlvm_snapshot_set.h"
 
-#define STATUS_TIMEOUT_S 10
 #define POLL_MS 500
 
 static int plain_merge(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = args_of("lvconvert");
 
-	args_add(&words, "lvconvert");
 	opts_emit_without(opts, "", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	code = stock_spawn(&words);
-	args_free(&words);
-	return code;
+	return stock_spawn(&words);
 }
 
 static int prepare(const struct origin *origin, const char *snapshot, const struct opts *opts)
@@ -188,17 +183,7 @@ bool snapshot_merge_take_over(const struct vg_lv *lv, const struct opts *opts)
 
 enum clvmd_scope merge_scope(const struct vg_lv *lv)
 {
-	struct reply status = { .count = 0 };
-	struct cm_errmsg err;
-	bool is_read = !reply_ask(&status, CLVMD_SOCKET, "status", STATUS_TIMEOUT_S, &err);
-	bool is_everywhere = false;
-
-	for (size_t i = 0; is_read && i < status.count; i++)
-		is_everywhere |= !strcmp(object_get(&status.object[i], "vg"), lv->vg) &&
-				 !strcmp(object_get(&status.object[i], "lv"), lv->lv) &&
-				 !strcmp(object_get(&status.object[i], "scope"), "all");
-	reply_free(&status);
-	return is_everywhere && lv->is_mirror ? CLVMD_ALL : CLVMD_LOCAL;
+	return lv->is_mirror && clvmd_is_for_all_nodes(lv->vg, lv->lv) ? CLVMD_ALL : CLVMD_LOCAL;
 }
 
 int merge_share_again(struct origin *origin, enum clvmd_scope scope, const struct opts *opts)
@@ -301,21 +286,19 @@ static int merge_shared(const struct vg_lv *lv, struct origin *origin, const str
 /* LVM checks the options, the origin's permission and the kernel's status of the snapshot. */
 int merge_test_run(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct args words = ARGS_EMPTY;
+	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
+	bool is_partial = model && model->is_partial;
+	ARGS_AUTO words = args_of("lvconvert", "--test", "--lockopt=skiplv,skipvg,skipgl");
 	int code;
 
-	args_add(&words, "lvconvert");
-	args_add(&words, "--test");
-	args_add(&words, "--lockopt=skiplv,skipvg,skipgl");
 	opts_emit_without(opts, "test verbose debug lockopt nolocking", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	code = stock_run(&words, NULL, NULL);
 	/* With a PV missing, LVM gets no further than the options. */
-	if (code != STOCK_OK && stock_messages_hold(" while PVs are missing"))
+	if (code == STOCK_FAILED && is_partial)
 		code = lv_refuses(lv, opts, DO_MERGE_LIVE) ? STOCK_FAILED : STOCK_OK;
 	else if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ERRORS);
-	args_free(&words);
 	return code;
 }
 
@@ -488,7 +471,7 @@ static bool members_take(const struct snapshot_set *set, const struct vg_model *
 		    !snapshot_set_holds(model, set, lv->lv))
 			continue;
 		are_named &= act_is_named(opts, lv);
-		members->lv[members->count++] = *lv;
+		(void)vg_lvs_add(members, lv);
 		*lv->lv = '\0';
 	}
 	return are_named;
@@ -516,7 +499,7 @@ static int merge_with_set(const struct vg_lv *lv, struct vg_lvs *lvs, const stru
 {
 	const struct vg_model *model = lv->is_snapshot && lv->lock == VG_LOCK_DLM ?
 				       metadata_model(lv->vg, opts) : NULL;
-	struct vg_lvs members = { NULL, 0 };
+	VG_LVS_AUTO members = {};
 	struct snapshot_set set;
 	int code;
 
@@ -524,30 +507,24 @@ static int merge_with_set(const struct vg_lv *lv, struct vg_lvs *lvs, const stru
 		return STOCK_FAILED;
 	if (!model || !snapshot_set_find(model, lv->lv, &set))
 		return merge_one(lv, opts);
-	members.lv = cmlvm_alloc(lvs->count, sizeof(*members.lv));
 	if (members_take(&set, model, lvs, opts, &members) && members.count != set.size)
 		code = members_merge(&set, &members, opts);
 	else
 		code = snapshot_set_roll_back(&set, &members, opts);
-	free(members.lv);
 	return code;
 }
 
 static int merge_all(const struct vg_lvs *found, const struct opts *opts)
 {
-	struct vg_lvs lvs = { NULL, 0 };
+	VG_LVS_AUTO lvs = {};
 	int worst = STOCK_OK;
-	size_t total = 1;
 
-	for (size_t arg = 0; arg < opts->positional_count; arg++)
-		total += found[arg].count;
-	lvs.lv = cmlvm_alloc(total, sizeof(*lvs.lv));
 	for (size_t arg = 0; arg < opts->positional_count; arg++)
 		for (const struct vg_lv *lv = found[arg].lv; lv < found[arg].lv + found[arg].count;
 		     lv++)
 			if ((act_is_named(opts, lv) || *lv->origin) &&
 			    !vg_lvs_get(&lvs, lv->vg, lv->lv))
-				lvs.lv[lvs.count++] = *lv;
+				(void)vg_lvs_add(&lvs, lv);
 	for (size_t i = 0; i < lvs.count; i++) {
 		int code = STOCK_OK;
 
@@ -557,7 +534,6 @@ static int merge_all(const struct vg_lvs *found, const struct opts *opts)
 		in_use_release_locks();
 		worst = code > worst ? code : worst;
 	}
-	free(lvs.lv);
 	return worst;
 }
 

@@ -26,10 +26,8 @@ static bool extension_fits(const void *ctx, const struct args *pvs)
 	const struct extension *extension = ctx;
 	const struct opts *opts = extension->opts;
 	const struct vg_lv *lv = extension->lv;
-	struct args words = ARGS_EMPTY;
-	int code;
+	ARGS_AUTO words = args_of("lvextend", "--test", "--yes");
 
-	args_add_all(&words, "lvextend", "--test", "--yes");
 	opts_emit_only(opts, "size extents stripes stripesize alloc " OPTS_BUT_CONFIG, &words);
 	settings_emit(opts, "global/activation=0", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
@@ -37,9 +35,7 @@ static bool extension_fits(const void *ctx, const struct args *pvs)
 		args_add_list(&words, (const char *const *)pvs->word);
 	else
 		opts_emit_positional(opts, 1, &words);
-	code = metadata_run(lv->vg, &words, opts);
-	args_free(&words);
-	return code == STOCK_OK;
+	return metadata_run(lv->vg, &words, opts) == STOCK_OK;
 }
 
 bool store_room_fits(const struct vg_lv *lv, const struct opts *opts)
@@ -77,7 +73,7 @@ struct args store_room_arguments(const struct vg_lv *lv, const struct opts *opts
 {
 	struct mir *store = store_read(lv, opts);
 	struct extension extension = { .lv = lv, .opts = opts, .store = store };
-	struct args words = ARGS_EMPTY;
+	struct args words = {};
 	struct candidates found = {};
 
 	if (store && store->is_plain)
