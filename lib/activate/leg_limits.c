@@ -34,14 +34,11 @@ static uint32_t area_sector_bytes(const struct mir_area *area, const uint8_t *re
 /* Raises @largest to the PVs of @leg: by the sector @record, or with NULL as this node saw them. */
 static void leg_scan(const struct mir_sub *leg, const uint8_t *record, struct pv_sector *largest)
 {
-	for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++) {
-		for (uint32_t i = 0; i < seg->area_count; i++) {
-			const struct mir_area *area = &seg->area[i];
-			uint32_t bytes = area_sector_bytes(area, record);
+	for_each_sub_area(area, leg) {
+		uint32_t bytes = area_sector_bytes(area, record);
 
-			if (bytes > largest->bytes)
-				*largest = (struct pv_sector){ area->pv_uuid, bytes };
-		}
+		if (bytes > largest->bytes)
+			*largest = (struct pv_sector){ area->pv_uuid, bytes };
 	}
 }
 

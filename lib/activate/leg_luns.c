@@ -13,10 +13,9 @@
 
 static const struct mir_area *first_area_on(const struct mir_sub *sub, const char *pv_uuid)
 {
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			if (!strcmp(seg->area[i].pv_uuid, pv_uuid))
-				return &seg->area[i];
+	for_each_sub_area(area, sub)
+		if (!strcmp(area->pv_uuid, pv_uuid))
+			return area;
 	return NULL;
 }
 

@@ -24,10 +24,9 @@ uint64_t mir_region_count(const struct mir *mir)
 /* The first area whose physical volume is missing, or NULL. */
 static const struct mir_area *missing_area(const struct mir_sub *sub)
 {
-	for (uint32_t s = 0; s < sub->seg_count; s++)
-		for (uint32_t a = 0; a < sub->seg[s].area_count; a++)
-			if (sub->seg[s].area[a].is_missing)
-				return &sub->seg[s].area[a];
+	for_each_sub_area(area, sub)
+		if (area->is_missing)
+			return area;
 	return NULL;
 }
 

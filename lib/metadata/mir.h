@@ -199,6 +199,12 @@ static inline const struct mir_sub *mir_sub_at(const struct mir *mir, uint32_t i
 	return index < mir->leg_count ? &mir->leg[index] : &mir->log_copy[index - mir->leg_count];
 }
 
+/* Visits each stripe of each segment of @sub. Only "return" leaves this loop early. */
+#define for_each_sub_area(at, sub) \
+	for (const struct mir_seg *seg = (sub)->seg; seg < (sub)->seg + (sub)->seg_count; seg++) \
+		for (const struct mir_area *(at) = seg->area; (at) < seg->area + seg->area_count; \
+		     (at)++)
+
 /* The sub-LVs of a store, or else the store itself. NULL after the last. */
 const struct mir_sub *mir_store_sub_next(const struct mir_snapshot *snapshot,
 					 const struct mir_sub *sub);
@@ -216,6 +222,8 @@ uint64_t mir_region_count(const struct mir *mir);
 int mir_check_complete(const struct mir *mir, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Those of one part. */
 bool mir_sub_is_complete(const struct mir_sub *sub);
+/* Does this node have a path to each of its PVs, whatever LVM's flags say? */
+bool mir_sub_is_visible(const struct mir_sub *sub);
 bool mir_sub_uses_pv(const struct mir_sub *sub, const char *pv_uuid);
 
 /* @tags ends with NULL, or is NULL. */

@@ -57,12 +57,19 @@ static int sub_segs(struct mir_src *src, const struct dm_config_node *lv, struct
 	return 0;
 }
 
+bool mir_sub_is_visible(const struct mir_sub *sub)
+{
+	for_each_sub_area(area, sub)
+		if (*area->pv_device != '/')
+			return false;
+	return true;
+}
+
 bool mir_sub_uses_pv(const struct mir_sub *sub, const char *pv_uuid)
 {
-	for (uint32_t seg = 0; seg < sub->seg_count; seg++)
-		for (uint32_t area = 0; area < sub->seg[seg].area_count; area++)
-			if (!strcmp(sub->seg[seg].area[area].pv_uuid, pv_uuid))
-				return true;
+	for_each_sub_area(area, sub)
+		if (!strcmp(area->pv_uuid, pv_uuid))
+			return true;
 	return false;
 }
 

@@ -15,23 +15,20 @@ const char *domain_of_leg(const struct mir *mir, const struct mir_sub *leg)
 
 bool domain_holds_leg(const char *domain, const struct mir *mir, const struct mir_sub *leg)
 {
-	for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			if (!strcmp(domain_of_area(mir, &seg->area[i]), domain))
-				return true;
+	for_each_sub_area(area, leg)
+		if (!strcmp(domain_of_area(mir, area), domain))
+			return true;
 	return false;
 }
 
 const char *domain_shared(const struct mir *mir, const struct mir_sub *one,
 			  const struct mir_sub *other)
 {
-	for (const struct mir_seg *seg = one->seg; seg < one->seg + one->seg_count; seg++) {
-		for (uint32_t i = 0; i < seg->area_count; i++) {
-			const char *domain = domain_of_area(mir, &seg->area[i]);
+	for_each_sub_area(area, one) {
+		const char *domain = domain_of_area(mir, area);
 
-			if (domain_holds_leg(domain, mir, other))
-				return domain;
-		}
+		if (domain_holds_leg(domain, mir, other))
+			return domain;
 	}
 	return NULL;
 }

@@ -40,23 +40,13 @@ uint32_t leg_subs_missing(const struct mir *mir)
 	return subs;
 }
 
-static bool is_visible(const struct mir_sub *sub)
-{
-	bool has_paths = true;
-
-	for (uint32_t seg = 0; seg < sub->seg_count; seg++)
-		for (uint32_t i = 0; i < sub->seg[seg].area_count; i++)
-			has_paths &= *sub->seg[seg].area[i].pv_device == '/';
-	return has_paths;
-}
-
 uint32_t leg_subs_unusable(const struct mir *mir, const struct leg_view *view)
 {
 	uint32_t live = view->states.gen ? view->states.live & ~view->unreadable : 0;
 	uint32_t subs = leg_subs_missing(mir), working = leg_subs(mir, live);
 
 	for (uint32_t i = 0; i < mir_sub_count(mir); i++)
-		if ((working & 1u << i) && is_visible(mir_sub_at(mir, i)))
+		if ((working & 1u << i) && mir_sub_is_visible(mir_sub_at(mir, i)))
 			subs &= ~(1u << i);
 	return subs;
 }

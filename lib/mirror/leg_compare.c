@@ -62,14 +62,11 @@ uint32_t leg_compare_absent(const struct mir *mir)
 	uint32_t legs = 0;
 
 	for (uint32_t nr = 0; mir->log_count > 1 && nr < mir_real_leg_count(mir); nr++) {
-		const struct mir_sub *leg = &mir->leg[nr];
 		const char *pv_uuid = leg_record_pv(mir, nr);
 
-		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
-			for (uint32_t i = 0; i < seg->area_count; i++)
-				if (strcmp(seg->area[i].pv_uuid, pv_uuid) != 0 &&
-				    *seg->area[i].pv_device != '/')
-					legs |= leg_bit(nr);
+		for_each_sub_area(area, &mir->leg[nr])
+			if (strcmp(area->pv_uuid, pv_uuid) != 0 && *area->pv_device != '/')
+				legs |= leg_bit(nr);
 	}
 	return legs;
 }

@@ -8,10 +8,9 @@
 
 bool mir_subs_share_pv(const struct mir_sub *one, const struct mir_sub *other)
 {
-	for (uint32_t seg = 0; seg < one->seg_count; seg++)
-		for (uint32_t area = 0; area < one->seg[seg].area_count; area++)
-			if (mir_sub_uses_pv(other, one->seg[seg].area[area].pv_uuid))
-				return true;
+	for_each_sub_area(area, one)
+		if (mir_sub_uses_pv(other, area->pv_uuid))
+			return true;
 	return false;
 }
 
@@ -102,18 +101,17 @@ uint32_t mir_legs_missing(const struct mir *mir, const struct mir_legs *legs)
 
 bool mir_depends_on_one_pv(const struct mir *mir)
 {
-	const struct mir_sub *first = mir->leg;
 	uint32_t count = mir->is_plain ? 0 : mir_real_leg_count(mir);
 
-	for (uint32_t seg = 0; count > 1 && seg < first->seg_count; seg++)
-		for (uint32_t area = 0; area < first->seg[seg].area_count; area++) {
-			const char *pv = first->seg[seg].area[area].pv_uuid;
-			uint32_t nr = 1;
+	if (count < 2)
+		return false;
+	for_each_sub_area(area, &mir->leg[0]) {
+		uint32_t nr = 1;
 
-			while (nr < count && mir_sub_uses_pv(&mir->leg[nr], pv))
-				nr++;
-			if (nr == count)
-				return true;
-		}
+		while (nr < count && mir_sub_uses_pv(&mir->leg[nr], area->pv_uuid))
+			nr++;
+		if (nr == count)
+			return true;
+	}
 	return false;
 }

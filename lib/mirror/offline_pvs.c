@@ -35,9 +35,8 @@ const char *offline_pvs_read(const struct vg_model *model, const char *lv)
 
 bool offline_pvs_hold(const char *offline, const struct mir_sub *sub)
 {
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			if (strstr(offline, seg->area[i].pv_uuid))
-				return true;
+	for_each_sub_area(area, sub)
+		if (strstr(offline, area->pv_uuid))
+			return true;
 	return false;
 }

@@ -31,9 +31,8 @@ enum read_policy read_policy_of(const struct mir *mir, uint32_t leg, const char 
 	(void)snprintf(tag, sizeof(tag), READ_POLICY_TAG "%s", sub->uuid);
 	if (mir_tags_have(mir->tag, tag))
 		return READ_WRITEMOSTLY;
-	for (uint32_t s = 0; s < sub->seg_count; s++)
-		for (uint32_t a = 0; a < sub->seg[s].area_count; a++)
-			if (!mir_tags_have(sub->seg[s].area[a].pv_tag, pv_tag))
-				return READ_NORMAL;
+	for_each_sub_area(area, sub)
+		if (!mir_tags_have(area->pv_tag, pv_tag))
+			return READ_NORMAL;
 	return READ_PREFERRED;
 }

@@ -209,26 +209,15 @@ static void areas_count(struct planner *p, const struct dm_config_node *lv)
 static void stale_areas_count(struct planner *p, const struct mir *mir, const struct mir_sub *sub,
 			      bool is_down, const char *inactive_lv)
 {
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++) {
-		for (uint32_t i = 0; i < seg->area_count; i++) {
-			struct pv_use *use = &p->use[pv_index(p->in->pvs, seg->area[i].pv_uuid)];
+	for_each_sub_area(area, sub) {
+		struct pv_use *use = &p->use[pv_index(p->in->pvs, area->pv_uuid)];
 
-			use->stale_areas++;
-			use->down_areas += is_down;
-			use->has_stale_origin |= mir->snapshot_count || mir->is_store;
-			if (inactive_lv)
-				use->inactive_lv = inactive_lv;
-		}
+		use->stale_areas++;
+		use->down_areas += is_down;
+		use->has_stale_origin |= mir->snapshot_count || mir->is_store;
+		if (inactive_lv)
+			use->inactive_lv = inactive_lv;
 	}
-}
-
-static bool is_visible(const struct mir_sub *sub)
-{
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			if (*seg->area[i].pv_device != '/')
-				return false;
-	return true;
 }
 
 static const struct stale_mirror *running_find(struct planner *p, const struct dm_config_node *lv)
@@ -261,7 +250,7 @@ static const char *stale_by_state(struct planner *p, const struct mir *mir,
 		p->is_rebuilding |= !is_down;
 	}
 	for_each_leg(nr, legs->set.images & ~stale)
-		sees_current |= is_visible(&mir->leg[nr]);
+		sees_current |= mir_sub_is_visible(&mir->leg[nr]);
 	if (!sees_current) {
 		cm_err_set(p->src.err, "this node sees no current leg of %s", mir->lv_name);
 		p->error = -ENODEV;

@@ -19,10 +19,9 @@ static bool is_readable(const struct mir_sub *sub)
 	struct cm_errmsg ignored;
 	struct mir_dev dev;
 
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (const struct mir_area *at = seg->area; at < seg->area + seg->area_count; at++)
-			if (pvdev_find(at->pv_device, at->pv_uuid, &dev, &ignored))
-				return false;
+	for_each_sub_area(area, sub)
+		if (pvdev_find(area->pv_device, area->pv_uuid, &dev, &ignored))
+			return false;
 	return true;
 }
 

@@ -49,14 +49,9 @@ static uint32_t legs_unseen(const struct mir *mir)
 {
 	uint32_t unseen = 0;
 
-	for (uint32_t nr = 0; nr < mir->leg_count; nr++) {
-		const struct mir_sub *leg = &mir->leg[nr];
-
-		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
-			for (uint32_t i = 0; i < seg->area_count; i++)
-				if (*seg->area[i].pv_device != '/')
-					unseen |= leg_bit(nr);
-	}
+	for (uint32_t nr = 0; nr < mir->leg_count; nr++)
+		if (!mir_sub_is_visible(&mir->leg[nr]))
+			unseen |= leg_bit(nr);
 	return unseen;
 }
 

@@ -31,9 +31,8 @@ static json_t *pvs_of(const struct mir_sub *sub)
 	json_auto_t *seen = json_object();
 	json_t *pvs = json_array();
 
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			doc_set_add(seen, seg->area[i].pv_uuid);
+	for_each_sub_area(area, sub)
+		doc_set_add(seen, area->pv_uuid);
 	DOC_EACH_MEMBER(pv, seen)
 		doc_append(pvs, json_incref(pv));
 	return pvs;

@@ -41,10 +41,9 @@ static bool sub_has_cache(const struct mir_sub *sub)
 {
 	struct stat st;
 
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			if (!stat(seg->area[i].pv_device, &st) && queue_has_cache(st.st_rdev))
-				return true;
+	for_each_sub_area(area, sub)
+		if (!stat(area->pv_device, &st) && queue_has_cache(st.st_rdev))
+			return true;
 	return false;
 }
 

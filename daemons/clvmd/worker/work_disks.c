@@ -57,20 +57,17 @@ static int sub_check(const struct work *w, const struct mir_sub *sub, struct cm_
 {
 	char node[128];
 
-	for (uint32_t i = 0; i < sub->seg_count; i++)
-		for (uint32_t k = 0; k < sub->seg[i].area_count; k++) {
-			const struct mir_area *area = &sub->seg[i].area[k];
-
-			node_of(w->missing, area->pv_uuid, node);
-			if (!*node)
-				continue;
-			cm_err_set(err, "%s does not see the disk %s with %s/%s: restore the disk "
-				   "on that node, or remove that leg or log. A devices file there "
-				   "must list it (lvm lvmdevices --adddev)", node,
-				   *area->pv_device == '/' ? area->pv_device : area->pv_uuid, w->vg,
-				   sub->lv_name);
-			return -ENODEV;
-		}
+	for_each_sub_area(area, sub) {
+		node_of(w->missing, area->pv_uuid, node);
+		if (!*node)
+			continue;
+		cm_err_set(err, "%s does not see the disk %s with %s/%s: restore the disk "
+			   "on that node, or remove that leg or log. A devices file there "
+			   "must list it (lvm lvmdevices --adddev)", node,
+			   *area->pv_device == '/' ? area->pv_device : area->pv_uuid, w->vg,
+			   sub->lv_name);
+		return -ENODEV;
+	}
 	return 0;
 }
 
@@ -121,13 +118,9 @@ int work_disks_check(const struct work *w, const struct mir *next, bool has_new,
 
 static bool misses_any(const char *entry, size_t len, const struct mir_sub *sub)
 {
-	for (uint32_t i = 0; i < sub->seg_count; i++)
-		for (uint32_t k = 0; k < sub->seg[i].area_count; k++) {
-			const char *uuid = sub->seg[i].area[k].pv_uuid;
-
-			if (memmem(entry, len, uuid, strlen(uuid)))
-				return true;
-		}
+	for_each_sub_area(area, sub)
+		if (memmem(entry, len, area->pv_uuid, strlen(area->pv_uuid)))
+			return true;
 	return false;
 }
 
