@@ -11,8 +11,6 @@
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_domains.h"
 
-#define SITE_TAGS "allocation/cling_tag_list"
-
 /* How far a PV is from a sub-LV. A site is a failure domain, or a tag of SITE_TAGS. */
 enum distance { SAME_PV, SAME_SITE, OTHER_SITE };
 
@@ -163,6 +161,7 @@ static enum distance log_distance_min(const struct placement *p)
 struct search {
 	uint64_t extent_count, pv_extent_min;
 	unsigned int stripe_count;
+	uint32_t leg; /* as in struct pv_room */
 	struct args command; /* the last one tried */
 	struct allocation found;
 };
@@ -184,6 +183,7 @@ static void search_step(const struct placement *p, struct search *s, enum distan
 	first_pv = command.count;
 	for (size_t i = 0; i < p->pv_count; i++)
 		if (p->pv[i].free_count >= s->pv_extent_min &&
+		    (!p->room || p->room[i].leg == s->leg) &&
 		    is_apart(p, &p->pv[i], from_legs, from_log))
 			args_add(&command, p->pv[i].word);
 	if (s->found.count || command.count - first_pv < s->stripe_count ||
@@ -226,9 +226,11 @@ static void leg_shortage_print(const struct placement *p)
 static bool leg_place(struct placement *p, struct args *leg)
 {
 	struct search s = { .extent_count = p->legs->extent_count, .pv_extent_min = 1,
-			    .stripe_count = p->stripe_count };
+			    .stripe_count = p->stripe_count, .leg = (uint32_t)(leg - p->leg) + 1 };
 	bool is_placed;
 
+	if (s.leg == p->log_leg)
+		s.extent_count += p->log_extent_count;
 	for (int from_log = OTHER_SITE; from_log >= (int)log_distance_min(p); from_log--)
 		search_step(p, &s, OTHER_SITE, (enum distance)from_log);
 	if (opts_has(p->opts, "repair"))	/* a second leg matters more than a separate log */
@@ -271,7 +273,7 @@ static bool log_place(struct placement *p)
 static int subs_place(struct placement *p)
 {
 	/* Stock lvconvert would keep away from the sub-LVs that are being replaced. */
-	if ((p->leg_count || p->lv->is_core_log) && !p->legs->failed_pv.count)
+	if ((p->leg_count || p->lv->is_core_log) && !p->legs->failed_pv.count && !p->room)
 		conversion_place(p);
 	for (unsigned int i = 0; i < p->leg_count; i++)
 		if (!p->leg[i].count && !leg_place(p, &p->leg[i]))
@@ -280,7 +282,7 @@ static int subs_place(struct placement *p)
 }
 
 /* Leaves @p as it was if there is no room. */
-static bool arrays_place(struct placement *p)
+static bool attempt_run(struct placement *p, int (*place)(struct placement *p))
 {
 	struct placement attempt = *p;
 	bool is_placed;
@@ -288,9 +290,7 @@ static bool arrays_place(struct placement *p)
 	attempt.pv = memcpy(cmlvm_alloc(p->pv_count, sizeof(*p->pv)), p->pv,
 			    p->pv_count * sizeof(*p->pv));
 	attempt.is_attempt = true;
-	domains_count_arrays(true);
-	is_placed = subs_place(&attempt) == STOCK_OK;
-	domains_count_arrays(false);
+	is_placed = place(&attempt) == STOCK_OK;
 	if (is_placed) {
 		memcpy(p->pv, attempt.pv, p->pv_count * sizeof(*p->pv));
 		memcpy(p->leg, attempt.leg, sizeof(p->leg));
@@ -302,17 +302,82 @@ static bool arrays_place(struct placement *p)
 	return is_placed;
 }
 
+/* ---- the domains divided first ---- */
+
+/* The first PV of a domain names it. The log, if any, takes its extents from @log. */
+static void rooms_fill(const struct placement *p, const struct placement_pv *log,
+		       struct pv_room *room)
+{
+	for (const struct placement_pv *pv = p->pv; pv < p->pv + p->pv_count; pv++, room++) {
+		const struct placement_pv *first = p->pv;
+
+		while (!domains_are_shared(first->name, pv->name))
+			first++;
+		*room = (struct pv_room){ .domain = first->name };
+		if (is_apart(p, pv, OTHER_SITE, SAME_PV) && (pv != log || !log_distance_min(p)))
+			room->free_extents = pv->free_count - (pv == log ? p->log_extent_count : 0);
+	}
+}
+
+/* Returns the PV for the log, if one is needed, with which the legs fit; or NULL. */
+static struct placement_pv *domains_divide(const struct placement *p, struct pv_room *room)
+{
+	struct pv_division division = {
+		.pv = room, .pv_count = p->pv_count, .leg_count = p->leg_count,
+		.extents = p->legs->extent_count,
+	};
+
+	for (struct placement_pv *log = p->pv; log < p->pv + p->pv_count; log++) {
+		if (log->free_count < p->log_extent_count ||
+		    !is_apart(p, log, log_distance_min(p), SAME_PV))
+			continue;
+		rooms_fill(p, p->log_extent_count ? log : NULL, room);
+		if (pv_division_find(&division))
+			return log;
+		if (!p->log_extent_count)
+			break;
+	}
+	return NULL;
+}
+
+/* LVM places each sub-LV without regard to the later ones, and may take what they need. */
+static int subs_fit(struct placement *p)
+{
+	struct pv_room *room = cmlvm_alloc(p->pv_count, sizeof(*room));
+	bool has_several = p->leg_count + !!p->log_extent_count > 1;
+	struct placement_pv *log = has_several && !p->is_anywhere ? domains_divide(p, room) : NULL;
+	int code = STOCK_OK;
+
+	if (!log) {
+		code = subs_place(p);
+	} else if (!attempt_run(p, subs_place)) {
+		if (p->log_extent_count && log_take(p, log)) {
+			log->holds_log = true;
+			p->log_leg = room[log - p->pv].leg;
+		}
+		p->room = room;
+		code = subs_place(p);
+		p->room = NULL;
+	}
+	free(room);
+	return code;
+}
+
 int placement_find(struct placement *p)
 {
+	bool is_placed;
 	int code;
 
 	if (p->leg_count && !domains_load(p->lv->vg, p->opts))
 		return STOCK_FAILED;
 	if (!p->leg_count || !domains_arrays())
-		return subs_place(p);
-	if (arrays_place(p))
+		return subs_fit(p);
+	domains_count_arrays(true);
+	is_placed = attempt_run(p, subs_fit);
+	domains_count_arrays(false);
+	if (is_placed)
 		return STOCK_OK;
-	code = subs_place(p);
+	code = subs_fit(p);
 	if (code == STOCK_OK)
 		domains_warn_shared(p->lv->vg, p->lv->lv);
 	return code;

@@ -6,15 +6,17 @@
  * add a leg beside the log, or add one to a mirror created with --nosync. In those cases LVM
  * allocates each sub-LV separately, among the PVs that allocation/cling_tag_list and
  * allocation/mirror_logs_require_separate_pvs allow. The same applies if it would put two legs into
- * one failure domain.
+ * one failure domain. If one sub-LV then takes what another needs, the domains are divided first.
  */
 #ifndef CMLVM_PLACEMENT_H
 #define CMLVM_PLACEMENT_H
 
 #include <stdint.h>
 
+#include "lib/metadata/pv_division.h"
 #include "tools/cmlvm/types/mirror/cmlvm_legs.h"
 
+#define SITE_TAGS "allocation/cling_tag_list"
 #define SEPARATE_LOG "allocation/mirror_logs_require_separate_pvs"
 
 struct placement_pv {
@@ -33,6 +35,8 @@ struct placement {
 	bool is_attempt; /* another follows, so a failure prints nothing */
 	struct placement_pv *pv; /* all PVs of the VG; updated as sub-LVs are placed */
 	size_t pv_count;
+	const struct pv_room *room; /* if not NULL, the new leg that may use each of them */
+	uint32_t log_leg; /* then the one that must also leave room for the log, or 0 */
 	unsigned int leg_count, stripe_count; /* new legs, and the stripes of each */
 	uint64_t log_extent_count; /* 0: no new log */
 	/* The result: PV arguments for lvcreate. */
