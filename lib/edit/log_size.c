@@ -39,6 +39,16 @@ uint32_t log_size_region_within(uint64_t len_sect, uint32_t region_sect, uint64_
 	return 0;
 }
 
+int log_size_grow(uint64_t len_sect, uint32_t region_sect, uint64_t extent_sect, uint64_t *log_sect,
+		  struct cm_errmsg *err)
+{
+	int r;
+
+	while ((r = room_check(len_sect, region_sect, *log_sect, err)) == CM_E_DISK_SPACE)
+		*log_sect += extent_sect;
+	return r;
+}
+
 static int log_enlarge(struct mir_edit *e, const void *request)
 {
 	const struct mir *mir = e->mir;
@@ -51,9 +61,8 @@ static int log_enlarge(struct mir_edit *e, const void *request)
 
 	if (mir->log_count != 1 || mir->log.seg_count != 1)
 		return -EALREADY;
-	while ((r = room_check(mir->len_sect, mir->region_size_sect, log_sect, e->src.err)) ==
-	       CM_E_DISK_SPACE)
-		log_sect += e->src.extent_sect;
+	r = log_size_grow(mir->len_sect, mir->region_size_sect, e->src.extent_sect, &log_sect,
+			  e->src.err);
 	if (r || log_sect == mir->log.len_sect)
 		return r ? r : -EALREADY;
 	count = (int64_t)(log_sect / e->src.extent_sect);

@@ -16,6 +16,9 @@
 uint32_t log_size_region(uint64_t len_sect, uint32_t region_sect);
 /* The same, doubled further until a log of @log_sect is enough. 0 if no region size helps. */
 uint32_t log_size_region_within(uint64_t len_sect, uint32_t region_sect, uint64_t log_sect);
+/* Adds extents to *@log_sect until the log is large enough. 0, or as disk_geom_init(). */
+int log_size_grow(uint64_t len_sect, uint32_t region_sect, uint64_t extent_sect, uint64_t *log_sect,
+		  struct cm_errmsg *err) CM_MUST_CHECK;
 
 /*
  * Enlarge the single log of a new mirror on its PV, within the ranges of @request. Its contents are

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/edit/log_size.h"
 #include "lib/edit/mir_edit_int.h"
-#include "lib/format/disk.h"
 #include "lib/metadata/free_extents.h"
 #include "lib/mirror/mir_legs.h"
 
@@ -28,15 +28,12 @@ static int size_choose(struct placing *p)
 	const struct mir *mir = p->edit->mir;
 	uint64_t extent_sect = p->edit->src.extent_sect;
 	uint64_t len_sect = mir->has_log ? mir->log.len_sect : extent_sect;
-	struct disk_geom geom;
 	int r;
 
 	if (len_sect < p->request->min_extents * extent_sect)
 		len_sect = p->request->min_extents * extent_sect;
-	while ((r = disk_geom_init(&geom, len_sect * 512, mir_region_count(mir),
-				   mir->region_size_sect, DISK_SLOTS_MAX, p->edit->src.err)) ==
-	       CM_E_DISK_SPACE)
-		len_sect += extent_sect;
+	r = log_size_grow(mir->len_sect, mir->region_size_sect, extent_sect, &len_sect,
+			  p->edit->src.err);
 	p->extent_count = (int64_t)(len_sect / extent_sect);
 	if (len_sect == mir->log.len_sect)
 		p->reusable = leg_bit(mir->log_count) - 1;

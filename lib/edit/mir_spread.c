@@ -9,27 +9,29 @@
 #include <sys/param.h>
 
 #include "base/bits.h"
+#include "lib/edit/log_size.h"
 #include "lib/edit/mir_edit_int.h"
 #include "lib/metadata/free_extents.h"
-#include "lib/metadata/pv_rank.h"
+#include "lib/metadata/pv_division.h"
 #include "lib/mirror/mir_legs.h"
-
-#define RANK_WEIGHT (1ULL << 48)	/* more than the extents of any domain */
 
 struct pv_space {
 	struct pv_space *next;
-	const char *key, *domain;
-	enum pv_rank rank;
-	const struct mir_sub *leg;	/* that owns its domain */
+	const char *key;
+	struct pv_room *room;
 	struct bits free;
 	uint64_t run_start, run_len;	/* its longest free run */
+	uint64_t log_end;		/* of its last free run that can hold a log copy, or 0 */
 	bool is_chosen;			/* for the next segment */
 };
 
 struct spread {
 	struct mir_edit *edit;
 	const struct spread_request *request;
+	uint64_t log_extents;		/* of a copy, or 0 */
 	struct pv_space *pvs;
+	struct pv_division division;	/* of the same PVs */
+	const struct pv_space *log_pv;	/* the next segment must use it */
 };
 
 #define for_each_pv(pv, s) for (struct pv_space *(pv) = (s)->pvs; (pv); (pv) = (pv)->next)
@@ -54,8 +56,8 @@ static int pv_add(struct spread *s, const struct dm_config_node *node, enum pv_r
 	if (bits_alloc(&pv->free, (uint64_t)count))
 		return -ENOMEM;
 	pv->key = node->key;
-	pv->domain = place.array;
-	pv->rank = rank;
+	pv->room = &s->division.pv[s->division.pv_count++];
+	*pv->room = (struct pv_room){ .domain = place.array, .rank = rank };
 	for (ranges = *ranges ? ranges : ":-"; ranges; ranges = strchr(ranges + 1, ':')) {
 		struct extent_range range = extent_range_parse(ranges + 1, count);
 
@@ -84,8 +86,13 @@ static int space_read(struct spread *s)
 	const struct mir *mir = s->edit->mir;
 	const enum pv_rank *rank = pv_ranks_read(&s->edit->src, &(struct pv_rank_request){
 		.arrays = s->request->arrays, .offline = s->request->offline });
-	int r = rank ? 0 : -ENOMEM;
+	size_t count = 1;
+	int r;
 
+	for (const struct dm_config_node *pv = s->edit->src.pvs->child; pv; pv = pv->sib)
+		count++;
+	s->division.pv = dm_pool_alloc(s->edit->src.mem, count * sizeof(*s->division.pv));
+	r = rank && s->division.pv ? 0 : -ENOMEM;
 	for (const struct dm_config_node *pv = s->edit->src.pvs->child; pv && !r; pv = pv->sib)
 		r = pv_add(s, pv, *rank++);
 	for (const struct dm_config_node *lv = s->edit->lvs->child; lv; lv = lv->sib) {
@@ -101,43 +108,13 @@ static int space_read(struct spread *s)
 
 /* ---- allocation ---- */
 
-static bool domain_take(struct spread *s, const struct mir_sub *leg)
+static void runs_find(const struct spread *s, struct pv_space *pv)
 {
-	const char *best = NULL;
-	uint64_t best_score = 0;
-
-	for_each_pv(pv, s) {
-		uint64_t score = (PV_RANK_OUT_OF_SERVICE - pv->rank) * RANK_WEIGHT;
-
-		if (pv->leg || !bits_weight(&pv->free))
-			continue;
-		for_each_pv(other, s)
-			score += strcmp(other->domain, pv->domain) ? 0 : bits_weight(&other->free);
-		if (score > best_score) {
-			best_score = score;
-			best = pv->domain;
-		}
-	}
-	for_each_pv(pv, s)
-		if (best && !strcmp(pv->domain, best))
-			pv->leg = leg;
-	return best;
-}
-
-/* LVM may have chosen them by cling_tag_list. */
-static bool domains_keep(struct spread *s, const struct mir_sub *leg)
-{
-	for_each_pv(pv, s)
-		if (sub_sect_on_array(s->request->arrays, s->edit->mir, leg, pv->domain))
-			pv->leg = leg;
-	return true;
-}
-
-static void run_find(struct pv_space *pv)
-{
-	pv->run_len = 0;
+	pv->run_len = pv->log_end = 0;
 	for (uint64_t at = 0, end; (at = bits_next_set(&pv->free, at)) < pv->free.count; at = end) {
 		end = bits_next_zero(&pv->free, at);
+		if (end - at >= s->log_extents)
+			pv->log_end = end;
 		if (end - at > pv->run_len) {
 			pv->run_start = at;
 			pv->run_len = end - at;
@@ -145,27 +122,76 @@ static void run_find(struct pv_space *pv)
 	}
 }
 
-static bool is_better(const struct pv_space *pv, const struct pv_space *best)
+/* As pv_division.h counts the legs. */
+static uint32_t leg_number(const struct spread *s, const struct mir_sub *leg)
 {
-	return pv->rank != best->rank ? pv->rank < best->rank : pv->run_len > best->run_len;
+	return (uint32_t)(leg - s->edit->mir->leg) + 1;
+}
+
+/* With @keeps_arrays, each leg begins with its own: LVM may have chosen them by cling_tag_list. */
+static bool domains_divide(struct spread *s, bool keeps_arrays)
+{
+	const struct mir *mir = s->edit->mir;
+
+	for_each_pv(pv, s) {
+		struct pv_room *room = pv->room;
+
+		runs_find(s, pv);
+		room->free_extents = bits_weight(&pv->free);
+		room->lacks_log_room = !pv->log_end || room->free_extents == s->log_extents;
+		room->leg = 0;
+		for (uint32_t nr = 0; keeps_arrays && nr < mir->leg_count; nr++)
+			if (sub_sect_on_array(s->request->arrays, mir, &mir->leg[nr], room->domain))
+				room->leg = nr + 1;
+	}
+	s->division = (struct pv_division){
+		.pv = s->division.pv, .pv_count = s->division.pv_count, .leg_count = mir->leg_count,
+		.extents = mir->len_sect / s->edit->src.extent_sect + s->log_extents,
+	};
+	return pv_division_find(&s->division);
+}
+
+static bool is_better(const struct spread *s, const struct pv_space *pv,
+		      const struct pv_space *best)
+{
+	if (!best || pv == s->log_pv || best == s->log_pv)
+		return !best || pv == s->log_pv;
+	if (pv->room->rank != best->room->rank)
+		return pv->room->rank < best->room->rank;
+	return pv->run_len > best->run_len;
+}
+
+/* Keeps the extents of a log copy free, on the PV on which @leg then begins. */
+static void log_reserve(struct spread *s, const struct mir_sub *leg)
+{
+	struct pv_space *best = NULL;
+
+	for_each_pv(pv, s)
+		if (pv->room->leg == leg_number(s, leg) && !pv->room->lacks_log_room &&
+		    is_better(s, pv, best))
+			best = pv;
+	CM_ASSERT(best);
+	bits_clear_range(&best->free, best->log_end - s->log_extents, best->log_end);
+	s->log_pv = best;
 }
 
 /* Chooses a PV for each stripe. Returns how many of @len extents fit on each, or 0. */
 static uint64_t stripes_choose(struct spread *s, const struct mir_sub *leg, uint64_t len)
 {
 	for_each_pv(pv, s) {
-		run_find(pv);
+		runs_find(s, pv);
 		pv->is_chosen = false;
 	}
 	for (uint32_t i = 0; i < leg->seg->area_count; i++) {
 		struct pv_space *best = NULL;
 
 		for_each_pv(pv, s)
-			if (pv->leg == leg && pv->run_len && !pv->is_chosen &&
-			    (!best || is_better(pv, best)))
+			if (pv->room->leg == leg_number(s, leg) && pv->run_len && !pv->is_chosen &&
+			    is_better(s, pv, best))
 				best = pv;
 		/* The first leg is the source of the first copy. */
-		if (!best || (best->rank == PV_RANK_OUT_OF_SERVICE && leg == s->edit->mir->leg))
+		if (!best ||
+		    (best->room->rank == PV_RANK_OUT_OF_SERVICE && leg == s->edit->mir->leg))
 			return 0;
 		best->is_chosen = true;
 		len = MIN(len, best->run_len);
@@ -190,37 +216,24 @@ static void stripes_write(struct spread *s, const struct mir_seg *like, uint64_t
 	(void)fputs("] } ", out);
 }
 
-/* Would @len extents leave no room for a log copy, which another PV of the domain has? */
-static bool crowds_out_log(struct spread *s, const struct mir_sub *leg, uint64_t len)
-{
-	bool has_other = false;
-
-	for_each_pv(pv, s) {
-		if (pv->is_chosen && pv->run_len - len >= s->request->log_extents)
-			return false;
-		has_other |= pv->leg == leg && !pv->is_chosen &&
-			     pv->run_len > s->request->log_extents;
-	}
-	return has_other && len > 1 && !s->request->is_contiguous;
-}
-
 /* Returns the number of segments, or 0 if the leg does not fit. */
 static uint32_t segments_write(struct spread *s, const struct mir_sub *leg, FILE *out)
 {
 	uint32_t stripes = leg->seg->area_count, count = 0;
 	uint64_t total = leg->len_sect / s->edit->src.extent_sect / stripes;
 
+	if (s->log_extents)
+		log_reserve(s, leg);
 	(void)fputs("lv { ", out);
 	for (uint64_t done = 0; done < total;) {
 		uint64_t len = stripes_choose(s, leg, total - done);
 
 		if (len < (s->request->is_contiguous ? total : 1)) {
-			if (!domain_take(s, leg))
+			if (!pv_division_widen(&s->division, leg_number(s, leg)))
 				return 0;
 			continue;
 		}
-		if (done + len == total && crowds_out_log(s, leg, len))
-			len--;
+		s->log_pv = NULL;
 		(void)fprintf(out, "segment%u { start_extent=%" PRIu64 " extent_count=%" PRIu64 " ",
 			      ++count, done * stripes, len * stripes);
 		stripes_write(s, leg->seg, len, out);
@@ -255,7 +268,7 @@ static int leg_allocate(struct spread *s, const struct mir_sub *leg)
 static bool has_log_room(const struct spread *s, const struct mir_sub *leg)
 {
 	const struct mir_src *src = &s->edit->src;
-	uint64_t count = s->request->log_extents;
+	uint64_t count = s->log_extents;
 	const struct mir_sub *log = &s->edit->mir->log;
 
 	for (const struct dm_config_node *pv = src->pvs->child; pv && count; pv = pv->sib) {
@@ -267,6 +280,17 @@ static bool has_log_room(const struct spread *s, const struct mir_sub *leg)
 			return true;
 	}
 	return !count;
+}
+
+/* The regions of a large mirror are enlarged later. If no log fits it, a later edit says so. */
+static uint64_t log_extents_of(const struct mir_edit *e)
+{
+	uint32_t region_sect = log_size_region(e->mir->len_sect, e->mir->region_size_sect);
+	uint64_t log_sect = e->src.extent_sect;
+
+	if (log_size_grow(e->mir->len_sect, region_sect, e->src.extent_sect, &log_sect, e->src.err))
+		return 0;
+	return log_sect / e->src.extent_sect;
 }
 
 static int legs_spread(struct mir_edit *e, const void *request)
@@ -281,15 +305,14 @@ static int legs_spread(struct mir_edit *e, const void *request)
 		cm_err_set(e->src.err, "another command has changed it");
 		return -ESTALE;
 	}
+	s.log_extents = s.request->leaves_log_room ? log_extents_of(e) : 0;
 	for (uint32_t nr = 0; nr < mir->leg_count; nr++)
 		is_placed = is_placed && has_log_room(&s, &mir->leg[nr]);
 	r = is_placed ? -EALREADY : space_read(&s);
-	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
-		r = (keeps_arrays ? domains_keep : domain_take)(&s, &mir->leg[nr]) ? 0 : -ENOSPC;
+	if (!r && !(keeps_arrays && domains_divide(&s, true)) && !domains_divide(&s, false))
+		r = -ENOSPC;
 	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
 		r = leg_allocate(&s, &mir->leg[nr]);
-	if (r == -ENOSPC && are_apart)
-		r = -EALREADY;
 	if (r == -ENOSPC)
 		cm_err_set(e->src.err, "each of its %u legs needs %" PRIu64 " free extents in a "
 			   "failure domain of its own", mir->leg_count,
@@ -302,11 +325,18 @@ static int legs_spread(struct mir_edit *e, const void *request)
 int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,
 		    const struct spread_request *request, char **out, struct cm_errmsg *err)
 {
-	int r = mir_edit_run(text, vg_name, lv_name, legs_spread, request, out, err);
-	struct spread_request by_pv = *request;
+	struct spread_request attempt = *request;
 
-	by_pv.arrays = NULL;
-	if (r == -ENOSPC && request->arrays)
-		r = mir_edit_run(text, vg_name, lv_name, legs_spread, &by_pv, out, err);
-	return r;
+	for (;;) {
+		int r = mir_edit_run(text, vg_name, lv_name, legs_spread, &attempt, out, err);
+
+		if (r != -ENOSPC || (!attempt.leaves_log_room && !attempt.arrays))
+			return r;
+		if (attempt.leaves_log_room) {
+			attempt.leaves_log_room = false;
+		} else {
+			attempt.leaves_log_room = request->leaves_log_room;
+			attempt.arrays = NULL;
+		}
+	}
 }

@@ -15,15 +15,15 @@ struct spread_request {
 	const struct pv_arrays *arrays;	/* count as domains if there is room; or NULL */
 	bool is_contiguous;
 	bool avoids_log;
-	uint64_t log_extents;		/* to be left free on a PV of each leg, if possible */
+	bool leaves_log_room;		/* for a copy on a PV of each leg, if possible */
 	bool allows_missing;		/* the mirror will be able to run degraded */
 	const char *offline;		/* as in pv_rank.h */
 };
 
 /*
- * Each leg takes the domain with the most free space, and further ones if that is not enough.
- * The ranks of pv_rank.h count first. Returns 0; -EALREADY if the legs are well placed; -ENOSPC;
- * -ESTALE if the mirror is not new; or as the other edits.
+ * The legs take the domains as pv_division.h says. Separate arrays count for more than room for the
+ * log. Returns 0; -EALREADY if the legs are apart and no other place is better; -ENOSPC; -ESTALE if
+ * the mirror is not new; or as the other edits.
  */
 int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,
 		    const struct spread_request *request, char **out,

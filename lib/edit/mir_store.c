@@ -49,8 +49,7 @@ int mir_edit_store(const char *text, const char *vg_name, const char *name, uint
 	struct draft d;
 	int r = draft_open(&d, text, vg_name, name);
 
-	request.allows_missing = request.named.is_new = true;
-	request.log_extents = 1;
+	request.allows_missing = request.leaves_log_room = request.named.is_new = true;
 	if (!r)
 		r = DRAFT_EDIT(&d, mir_edit_wrap, region_choose(d.mir->len_sect));
 	if (!r)

@@ -9,53 +9,81 @@
 
 #include "lib/device/array_id.h"
 #include "lib/edit/domain_edit.h"
-#include "lib/edit/log_size.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_domains.h"
-#include "tools/cmlvm/types/mirror/cmlvm_newlegs.h"
 #include "tools/cmlvm/types/mirror/cmlvm_placement.h"
 #include "tools/cmlvm/types/mirror/cmlvm_policy.h"
 
-static bool has_policy(const struct legs *legs, const struct opts *opts, const char *policy)
+static const char *policy_of(const struct legs *legs, const struct opts *opts)
 {
 	const char *alloc = opts_has(opts, "alloc") ? opts_value(opts, "alloc") : legs->lv_alloc;
 
-	return !strcmp(strcmp(alloc, "inherit") ? alloc : legs->vg_alloc, policy);
+	return strcmp(alloc, "inherit") ? alloc : legs->vg_alloc;
+}
+
+static bool has_policy(const struct legs *legs, const struct opts *opts, const char *policy)
+{
+	return !strcmp(policy_of(legs, opts), policy);
+}
+
+static bool leg_is_beside(const struct legs *legs, unsigned int leg, const char *pv)
+{
+	for (size_t i = leg ? legs->pv_end[leg - 1] : 0; i < legs->pv_end[leg]; i++)
+		if (domains_are_shared(legs->leg_pv.word[i], pv))
+			return true;
+	return false;
 }
 
 /* ---- creation ---- */
 
-static uint64_t log_extents_of(const struct legs *legs)
+static bool legs_are_joined(const struct legs *legs)
 {
-	uint64_t region_sect = log_size_region(legs->lv_bytes / 512,
-					       (uint32_t)(legs->region_bytes / 512));
-	struct cm_errmsg ignored;
+	for (unsigned int leg = 0; leg + 1 < legs->leg_count; leg++)
+		for (size_t later = legs->pv_end[leg]; later < legs->leg_pv.count; later++)
+			if (leg_is_beside(legs, leg, legs->leg_pv.word[later]))
+				return true;
+	return false;
+}
 
-	return newlegs_log_extents(legs->extent_bytes, legs->lv_bytes, region_sect * 512, &ignored);
+/*
+ * Without domains or arrays, LVM's choice stands unless it joins two legs or could leave no room
+ * for required log copies. It always stands if LVM has sites, which the edit does not know.
+ */
+static bool may_move_legs(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts)
+{
+	ARGS_AUTO sites = {};
+
+	if (has_policy(legs, opts, "anywhere"))
+		return false;
+	if (domains_load(lv->vg, opts)->count || domains_arrays())
+		return true;
+	settings_list(SITE_TAGS, &sites);
+	return !sites.count && (legs_are_joined(legs) || opts_is(opts, "mirrorlog", "mirrored") ||
+				vg_is_degraded(lv->vg, opts));
 }
 
 int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_request request,
 	       const char *text, char **edited, struct cm_errmsg *err)
 {
 	const struct args *domains = domains_load(lv->vg, opts);
-	bool has_groups = domains && (domains->count || domains_arrays());
 	struct legs legs = { 0 };
 	int r = -EALREADY;
 
 	cm_err_set(err, "cannot read its layout");
-	if (!domains || (has_groups && legs_read(lv, opts, &legs) != STOCK_OK)) {
+	if (!domains || legs_read(lv, opts, &legs) != STOCK_OK) {
 		r = -EIO;
-	} else if (has_groups && !has_policy(&legs, opts, "anywhere")) {
-		if (request.allows_missing)
-			request.log_extents = log_extents_of(&legs);
+	} else if (may_move_legs(lv, &legs, opts)) {
+		request.leaves_log_room = request.allows_missing;
 		request.arrays = domains_arrays();
 		request.avoids_log = settings_bool(SEPARATE_LOG, false);
 		request.is_contiguous = has_policy(&legs, opts, "contiguous");
 		r = mir_edit_spread(text, lv->vg, lv->lv, &request, edited, err);
-		if (r == -ENOSPC && !domains->count)
+		/* Only declared domains limit a percentage, so LVM may have used every extent. */
+		if (r == -ENOSPC && !domains->count &&
+		    strchr(opts_value(opts, "extents") ?: "", '%'))
 			r = -EALREADY;
 	}
 	if (r == -ENOSPC)
@@ -76,14 +104,6 @@ static void cling_tags_set(struct opts *opts, const struct args *domains)
 			  i + 1 < domains->count ? ',' : ']');
 	settings_override(opts, text.word[domains->count]);
 	args_free(&text);
-}
-
-static bool leg_is_beside(const struct legs *legs, unsigned int leg, const char *pv)
-{
-	for (size_t i = leg ? legs->pv_end[leg - 1] : 0; i < legs->pv_end[leg]; i++)
-		if (domains_are_shared(legs->leg_pv.word[i], pv))
-			return true;
-	return false;
 }
 
 /* Does a leg enter a domain in which another leg has or gets extents? */
