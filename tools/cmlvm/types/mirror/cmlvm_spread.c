@@ -10,6 +10,7 @@
 #include "lib/device/array_id.h"
 #include "lib/edit/domain_edit.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
+#include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
@@ -161,7 +162,11 @@ static bool policy_choose(const char *vg, const struct legs *legs, struct opts *
 			return true;
 	}
 	opts_set(opts, "alloc", "cling");
-	return trial != LEGS_JOINED;
+	if (trial != LEGS_JOINED)
+		return true;
+	/* By default LVM clings to the PV on which a leg begins. Now it takes the last one. */
+	settings_override(opts, "allocation/maximise_cling=0");
+	return extension_try(vg, legs, opts, "cling") == LEGS_APART;
 }
 
 static int array_tags_edit(const void *vg, const char *text, char **edited, struct cm_errmsg *err)
@@ -172,8 +177,7 @@ static int array_tags_edit(const void *vg, const char *text, char **edited, stru
 /* Only tags can steer LVM's allocator, so the PVs get some if it would cross the legs. */
 static bool arrays_cling(const struct vg_lv *lv, const struct legs *legs, struct opts *opts)
 {
-	const char *alloc = has_policy(legs, opts, "normal") ? "normal" : "cling";
-	const char *given = opts_value(opts, "config");
+	const char *alloc = policy_of(legs, opts), *given = opts_value(opts, "config");
 	const struct vg_model *model;
 	struct args tags = ARGS_EMPTY;
 
@@ -200,18 +204,43 @@ static bool arrays_cling(const struct vg_lv *lv, const struct legs *legs, struct
 	return false;
 }
 
+/* Would LVM, which separates only the new extents, put a leg on the PV of another? */
+static bool crosses_pvs(const char *vg, const struct legs *legs, const struct opts *opts)
+{
+	const char *size = opts_value(opts, "size"), *extents = opts_value(opts, "extents");
+	const struct vg_model *model = metadata_model(vg, opts);
+	uint64_t bytes = UINT64_MAX;
+	bool may_leave_pv = opts->positional_count > 1 || opts_has(opts, "stripes");
+
+	/* The number is at least the growth. A leg stays on PVs with that much room. */
+	if (size)
+		(void)resolve_size(size, 'm', &bytes);
+	else if (extents && !strchr(extents, '%'))
+		bytes = strtoull(extents, NULL, 10) * legs->extent_bytes;
+	if (!model)
+		return false;
+	for_each_pv(pv, model)
+		may_leave_pv |= args_hold(&legs->leg_pv, pv->path) &&
+				vg_model_pv_free(model, pv) * legs->extent_bytes < bytes;
+	return may_leave_pv && extension_try(vg, legs, opts, policy_of(legs, opts)) == LEGS_JOINED;
+}
+
 static bool extension_confine(const struct vg_lv *lv, const struct legs *legs, struct opts *opts)
 {
+	bool needs_cling = domains_load(lv->vg, opts)->count || lv->is_moving;
+	bool shares_array;
+
 	if (has_policy(legs, opts, "anywhere") || has_policy(legs, opts, "contiguous"))
 		return true;
-	if ((!domains_arrays() || lv->is_moving) && !policy_choose(lv->vg, legs, opts))
+	if (needs_cling && !policy_choose(lv->vg, legs, opts))
 		return false;
-	if (!domains_arrays())
-		return true;
 	domains_count_arrays(true);
-	if (!opts_has(opts, "test") && !arrays_cling(lv, legs, opts))
-		domains_warn_shared(lv->vg, lv->lv);
+	shares_array = domains_arrays() && !opts_has(opts, "test") && !arrays_cling(lv, legs, opts);
 	domains_count_arrays(false);
+	if (!needs_cling && crosses_pvs(lv->vg, legs, opts) && !policy_choose(lv->vg, legs, opts))
+		return false;
+	if (shares_array)
+		domains_warn_shared(lv->vg, lv->lv);
 	return true;
 }
 
@@ -224,8 +253,8 @@ int spread_confine(const struct vg_lv *lv, struct opts *opts)
 	if (!lv->is_mirror || lv->is_moving_plain || lv->lock != VG_LOCK_DLM)
 		return 0;
 	domains = domains_load(lv->vg, opts);
-	if (!domains || (!domains->count && !domains_arrays() && !lv->is_moving))
-		return domains ? 0 : -EIO;
+	if (!domains)
+		return -EIO;
 	if (domains->count)
 		cling_tags_set(opts, domains);
 	r = legs_read(lv, opts, &legs) == STOCK_OK ? 0 : -EIO;
@@ -241,8 +270,9 @@ int spread_refuse(const struct vg_lv *lv, const struct opts *opts, int r)
 {
 	if (r != -ENOSPC)
 		return STOCK_FAILED;
-	(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure domain. Add a "
-		      "PV to the domain that is full; " DOMAINS_OVERRIDE ".\n", lv->vg, lv->lv);
+	(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure domain. Name "
+		      "a PV for each leg, in the order of the legs, or add a PV to the domain that "
+		      "is full; " DOMAINS_OVERRIDE ".\n", lv->vg, lv->lv);
 	policy_explain_snapshots(lv, opts);
 	return STOCK_FAILED;
 }

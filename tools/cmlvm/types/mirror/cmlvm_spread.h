@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cmlvm_spread.h - keeps the legs of a new or extended mirror in separate failure domains, or if
- * possible on separate arrays. Nothing changes with the policy "anywhere".
+ * cmlvm_spread.h - keeps the legs of a new or extended mirror on separate PVs, in separate failure
+ * domains, and if possible on separate arrays. Nothing changes with the policy "anywhere".
  */
 #ifndef CMLVM_SPREAD_H
 #define CMLVM_SPREAD_H
