@@ -66,4 +66,17 @@ array_fail a
 on 1 vgchange --addtag b3 vg
 array_restore a
 wait_for 90 "a complete VG" is_complete b1,b2,b3
+
+echo "== one array returns, and the other misses the commit that follows: that is no fork"
+holds_tag() { on 1 "pvck --dump metadata /dev/mapper/$1 | grep -q '\"$2\"'"; }
+array_fail a
+on 1 vgchange --addtag b4 vg
+array_refuse_writes b
+array_restore a
+on 1 'vgck --updatemetadata vg || true'
+wait_for 60 "the newest metadata on a" holds_tag a b4
+array_fail b
+on 1 vgchange --addtag b5 vg
+array_restore b
+wait_for 90 "a complete VG" is_complete b1,b2,b3,b4,b5
 arrays_remove

@@ -278,15 +278,34 @@ int commit_check_begin(struct metadata_view *view, unsigned int flags, struct cm
 	return r ? r : has_rollback || is_behind;
 }
 
+/*
+ * A commit can reach a PV that has just returned, and miss the @source of its text. The two PVs
+ * then share no commit, which looks like a fork. If the content is still that of @before, nothing
+ * is lost, so that content is returned as the base. Otherwise the result is 0.
+ */
+static uint64_t base_left_behind(const struct metadata_view *view,
+				 const struct metadata_copy *source, struct metadata_witness before)
+{
+	struct metadata_witness after = metadata_view_version(view);
+
+	if (!source || view->fork || (source->text && source->stamp == view->newest->stamp))
+		return 0;
+	return after.seqno > before.seqno && after.content == before.content ? before.content : 0;
+}
+
 void commit_check_end(struct metadata_view *view)
 {
 	bool lacked_pv = view->lacks_pv;
+	const struct metadata_copy *source = !lacked_pv && view->has_older ? view->newest : NULL;
+	struct metadata_witness before = { .seqno = 0 };
 
+	if (source)
+		before = metadata_view_version(view);
 	if (!metadata_view_refresh(view))
 		return;
 	work_flush_view(view);
 	if (view->newest && (lacked_pv || view->lacks_pv || view->has_older))
-		metadata_peers_announce(view, 0);
+		metadata_peers_announce(view, base_left_behind(view, source, before));
 }
 
 /* ---- for a command of cmlvm ---- */
