@@ -99,7 +99,7 @@ static bool conversion_take(struct placement *p, const struct allocation *found)
 static void conversion_place(struct placement *p)
 {
 	struct placement_pv *before = cmlvm_alloc(p->pv_count, sizeof(*before));
-	struct args command = ARGS_EMPTY;
+	ARGS_AUTO command = {};
 	struct allocation found;
 
 	memcpy(before, p->pv, p->pv_count * sizeof(*before));
@@ -109,7 +109,6 @@ static void conversion_place(struct placement *p)
 		placement_free(p);
 	}
 	free(found.area);
-	args_free(&command);
 	free(before);
 }
 
@@ -118,7 +117,7 @@ static void conversion_place(struct placement *p)
 bool placement_is_same_site(const char *pv_tags, const char *other_tags)
 {
 	char *tags = cmlvm_strdup(pv_tags), *rest = NULL;
-	struct args sites = ARGS_EMPTY;
+	ARGS_AUTO sites = {};
 	bool is_same = false;
 
 	settings_list(SITE_TAGS, &sites);
@@ -127,7 +126,6 @@ bool placement_is_same_site(const char *pv_tags, const char *other_tags)
 			is_same |= !strcmp(sites.word[i], "@*") ||
 				   (*sites.word[i] == '@' && !strcmp(sites.word[i] + 1, tag));
 	}
-	args_free(&sites);
 	free(tags);
 	return is_same;
 }
@@ -169,13 +167,10 @@ struct search {
 static void search_step(const struct placement *p, struct search *s, enum distance from_legs,
 			enum distance from_log)
 {
-	struct args command = ARGS_EMPTY;
+	struct args command = args_of("lvcreate", "--activate=n", "--zero=n",
+				      "--name=cmirror" MIR_NEW_LEG "trial");
 	size_t first_pv;
 
-	args_add(&command, "lvcreate");
-	args_add(&command, "--activate=n");
-	args_add(&command, "--zero=n");
-	args_add(&command, "--name=cmirror" MIR_NEW_LEG "trial");
 	args_addf(&command, "--alloc=%s", p->alloc);
 	args_addf(&command, "--stripes=%u", s->stripe_count);
 	args_addf(&command, "--extents=%" PRIu64, s->extent_count);
@@ -210,7 +205,7 @@ static bool search_end(const struct placement *p, struct search *s)
 
 static void leg_shortage_print(const struct placement *p)
 {
-	struct args sites = ARGS_EMPTY;
+	ARGS_AUTO sites = {};
 
 	settings_list(SITE_TAGS, &sites);
 	(void)fprintf(stderr,
@@ -220,7 +215,6 @@ static void leg_shortage_print(const struct placement *p)
 		      domains_load(p->lv->vg, p->opts)->count ? ", in its own failure domain" : "",
 		      sites.count ? ", sharing no tag of " SITE_TAGS " with another leg" : "",
 		      log_distance_min(p) ? ", apart from the log (" SEPARATE_LOG ")" : "");
-	args_free(&sites);
 }
 
 static bool leg_place(struct placement *p, struct args *leg)

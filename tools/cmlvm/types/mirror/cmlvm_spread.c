@@ -97,14 +97,13 @@ int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_re
 
 static void cling_tags_set(struct opts *opts, const struct args *domains)
 {
-	struct args text = ARGS_EMPTY;
+	ARGS_AUTO text = {};
 
 	args_add(&text, "allocation/cling_tag_list=[");
 	for (size_t i = 0; i < domains->count; i++)
 		args_addf(&text, "%s\"@%s\"%c", text.word[i], domains->word[i],
 			  i + 1 < domains->count ? ',' : ']');
 	settings_override(opts, text.word[domains->count]);
-	args_free(&text);
 }
 
 /* Does a leg enter a domain in which another leg has or gets extents? */
@@ -136,7 +135,7 @@ enum trial { NO_EXTENSION, LEGS_APART, LEGS_JOINED };
 static enum trial extension_try(const char *vg, const struct legs *legs, const struct opts *opts,
 				const char *alloc)
 {
-	struct args command = ARGS_EMPTY;
+	ARGS_AUTO command = {};
 	enum trial result = NO_EXTENSION;
 	struct allocation found;
 
@@ -147,7 +146,6 @@ static enum trial extension_try(const char *vg, const struct legs *legs, const s
 	if (allocator_try(vg, &command, opts, &found))
 		result = joins_legs(legs, &found) ? LEGS_JOINED : LEGS_APART;
 	free(found.area);
-	args_free(&command);
 	return result;
 }
 
@@ -179,7 +177,7 @@ static bool arrays_cling(const struct vg_lv *lv, const struct legs *legs, struct
 {
 	const char *alloc = policy_of(legs, opts), *given = opts_value(opts, "config");
 	const struct vg_model *model;
-	struct args tags = ARGS_EMPTY;
+	ARGS_AUTO tags = {};
 
 	if (extension_try(lv->vg, legs, opts, alloc) != LEGS_JOINED)
 		return true;
@@ -197,7 +195,6 @@ static bool arrays_cling(const struct vg_lv *lv, const struct legs *legs, struct
 	}
 	given = given ? strdupa(given) : NULL;
 	cling_tags_set(opts, &tags);
-	args_free(&tags);
 	if (extension_try(lv->vg, legs, opts, alloc) == LEGS_APART)
 		return true;
 	opts_set(opts, "config", given);
