@@ -10,11 +10,6 @@
 #include "lib/metadata/mir_sub.h"
 #include "lib/metadata/pv_place.h"
 
-#define for_each_sub_area(at, sub) \
-	for (const struct mir_seg *seg = (sub)->seg; seg < (sub)->seg + (sub)->seg_count; seg++) \
-		for (const struct mir_area *(at) = seg->area; (at) < seg->area + seg->area_count; \
-		     (at)++)
-
 struct pv_arrays {
 	size_t count;
 	struct pv_entry {

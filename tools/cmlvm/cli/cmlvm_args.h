@@ -9,11 +9,6 @@
 
 #include "base/args.h"
 
-#define ARGS_EMPTY      \
-	{               \
-		NULL, 0 \
-	}
-
 /* A list for lv_change.h, valid to the end. A tab in a word becomes a newline, which is refused. */
 const char *args_tabbed(const struct args *args);
 

@@ -90,14 +90,11 @@ static bool is_test_refused(void)
 
 static void probe(char *const *argv, const char *option)
 {
-	struct args words = ARGS_EMPTY;
+	ARGS_AUTO words = args_of(argv[0], option);
 
-	args_add(&words, argv[0]);
-	args_add(&words, option);
 	while (*++argv)
 		args_add(&words, *argv);
 	(void)run_once(NULL, &words);
-	args_free(&words);
 }
 
 /* In a child without output, because LVM prints usage texts and questions directly. */
@@ -142,7 +139,7 @@ int stock_exec_plain(char **argv)
 static int command_exec(const void *arg)
 {
 	char *const *argv = arg;
-	struct args test = ARGS_EMPTY;
+	ARGS_AUTO test = {};
 
 	if (would_refuse_test(argv) && test_locks_start(argv, &test))
 		argv = test.word;
@@ -152,7 +149,6 @@ static int command_exec(const void *arg)
 		test_locks_stop();
 		stock_messages_print(STOCK_SHOW_ALL);
 		fflush(NULL);
-		args_free(&test);
 		return code;
 	}
 	if (!test.count && !commit_check_arm(argv))
@@ -164,7 +160,6 @@ static int command_exec(const void *arg)
 	dm_lib_release();
 	fflush(NULL);
 	become_lvm(argv);
-	args_free(&test);
 	return 127;
 }
 
@@ -278,7 +273,7 @@ static int run_once(const char *primer, const struct args *words)
 
 int stock_run(const struct args *words, void (*row)(void *ctx, const char *line), void *ctx)
 {
-	struct args again = ARGS_EMPTY;
+	ARGS_AUTO again = {};
 	int code = commit_check_arm(words->word) ? run_once(NULL, words) : STOCK_FAILED;
 
 	lock_proxy_stop();
@@ -286,7 +281,6 @@ int stock_run(const struct args *words, void (*row)(void *ctx, const char *line)
 		code = run_once(test_locks_primer(again.word[0]), &again);
 		test_locks_stop();
 	}
-	args_free(&again);
 	if (row && code == STOCK_OK)
 		stock_rows(row, ctx);
 	return code;
@@ -312,14 +306,13 @@ static void message_take(int level, const char *text)
 
 int stock_run_unlocked(const struct args *words)
 {
-	struct args again = ARGS_EMPTY;
+	ARGS_AUTO again = {};
 	int code;
 
 	if (!test_locks_start(words->word, &again))
 		return STOCK_FAILED;
 	code = run_once(NULL, &again);
 	test_locks_stop();
-	args_free(&again);
 	return code;
 }
 

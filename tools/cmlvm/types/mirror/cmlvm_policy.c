@@ -68,7 +68,7 @@ static bool survey_read(const char *vg, const struct opts *opts, struct vg_surve
 	struct cm_errmsg ignored;
 	const struct vg_model *model = metadata_model(vg, opts);
 
-	return model && !vg_survey_from_text(model->text, vg, survey, &ignored);
+	return model && !vg_survey_from_tree(model->tree, vg, survey, &ignored);
 }
 
 /* Of one leg; 0 if LVM has to tell. As in LVM, a percentage covers all legs together. */

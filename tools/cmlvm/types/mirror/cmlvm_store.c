@@ -58,20 +58,14 @@ bool store_find_mirrored(const struct vg_lv *snapshot, const struct opts *opts, 
 
 bool stores_are_mirrored(const struct vg_lv *lv, const struct opts *opts, struct args *names)
 {
-	const struct lv_node *origin;
-	bool has_any = false;
+	const struct lv_node *origin, *store = NULL;
 
 	if (lv->lock != VG_LOCK_DLM || !vg_lv_is_origin_or_snapshot(lv))
 		return false;
 	origin = vg_model_lv(metadata_model(lv->vg, opts), vg_lv_top(lv));
-	for_each_lv_store(store, origin) {
-		if (store->type != &lv_type_mirror)
-			continue;
-		has_any = true;
-		if (names)
-			args_add(names, store->name);
-	}
-	return has_any;
+	while (names && (store = lv_mirrored_store_next(origin, store)))
+		args_add(names, store->name);
+	return lv_mirrored_store_next(origin, NULL);
 }
 
 static bool nodes_can_mirror(struct cm_errmsg *why)
