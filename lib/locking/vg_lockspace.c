@@ -4,16 +4,21 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/types.h>
+#include <sys/wait.h>
 
 #include <libdlm.h>
+
+#include "base/process.h"
 
 /* Extensions hold it in CW and probes in PR, which conflict only with each other. */
 #define EXTENSION_RESOURCE "cmirror-extension"
 #define ADOPT (LKF_PERSISTENT | LKF_ORPHAN)
+#define TAKER_NAME "dlmrq"	/* no longer than the shortest name of a caller */
 
 struct request {
 	dlm_lshandle_t lockspace;
@@ -66,16 +71,38 @@ static int submit(struct request *request, uint32_t flags)
 	return flags & LKF_ORPHAN ? 0 : completion_wait(request);
 }
 
+struct orphan {
+	const char *vg_name, *resource;
+	enum vg_lockspace_mode mode;
+};
+
+/* Returns an errno, as the exit status of a child. */
+static int orphan_take(const void *arg)
+{
+	const struct orphan *orphan = arg;
+	struct request request;
+
+	/* Whoever kills the caller by its command line must not hit this process too. */
+	(void)strncpy(program_invocation_name, TAKER_NAME, strlen(program_invocation_name));
+	if (!request_open(&request, orphan->vg_name, orphan->resource, dlm_mode(orphan->mode)))
+		return ENOLCK;
+	return submit(&request, ADOPT) ? -submit(&request, LKF_PERSISTENT | LKF_NOQUEUE) : 0;
+}
+
+/*
+ * If a process dies while its persistent request is with another node, Linux 6.1 queues the
+ * completion on freed memory, and the later unlock never completes. A child therefore makes the
+ * request. It shares the caller's lock file, so no successor starts before it has ended.
+ */
 int vg_lockspace_lock(const char *vg_name, const char *resource, enum vg_lockspace_mode mode)
 {
-	struct request request;
-	int r;
+	const struct orphan orphan = { vg_name, resource, mode };
+	const struct process how = { .name = TAKER_NAME, .blocks_signals = true };
+	int passed, status = process_run(orphan_take, &orphan, how, &passed);
 
-	if (!request_open(&request, vg_name, resource, dlm_mode(mode)))
-		return -ENOLCK;
-	r = submit(&request, ADOPT) ? submit(&request, LKF_PERSISTENT | LKF_NOQUEUE) : 0;
-	(void)dlm_close_lockspace(request.lockspace);
-	return r;
+	if (passed)
+		(void)raise(passed);
+	return status >= 0 && WIFEXITED(status) ? -WEXITSTATUS(status) : -ECHILD;
 }
 
 int vg_lockspace_unlock(const char *vg_name, const char *resource, enum vg_lockspace_mode mode)
