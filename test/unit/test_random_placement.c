@@ -249,7 +249,7 @@ static struct outcome extend_plan(const struct small_vg *vg, const struct reques
 	ARGS_AUTO words = args_of("lvextend", "v/m");
 	struct vg_lv lv = lv_of(vg);
 	struct opts opts;
-	ARGS_AUTO command = args_of("lvextend", "v/m");
+	ARGS_AUTO command = args_of("lvextend");
 
 	promised.clinging_legs = request->legs;
 	o.must_fit = placement_exists(vg, &promised);
@@ -257,6 +257,7 @@ static struct outcome extend_plan(const struct small_vg *vg, const struct reques
 	opts_parse(opt_defs_of("lvextend"), words.word, &opts);
 	o.is_refused = spread_confine(&lv, &opts);
 	opts_emit_without(&opts, "", &command);
+	opts_emit_positional(&opts, 0, &command);
 	o.is_refused = o.is_refused || memory_vg_run(&command) != STOCK_OK;
 	opts_free(&opts);
 	return o;
@@ -490,10 +491,16 @@ static const struct named_case {
 	{ "and both leave room for the log", PLACED,
 	  { CONVERT, 3, 13, true }, 3,
 	  "B:........x...xx.. :..xxxx.......... A:......... C:000000000xx.. C:0000" },
-	{ "no leg grows onto the PV of another, also without domains", MISSED,
+	{ "no leg grows onto the PV of another, also without domains", PLACED,
 	  { EXTEND, 2, 4, false }, 1, ":1b..... !:0a....... :xxx.........x..." },
-	{ "nor within one array", MISSED,
+	{ "nor within one array", PLACED,
 	  { EXTEND, 2, 4, false }, 1, "r:11111b.... r:00000a r:...." },
+	{ "the first leg moves on to an empty PV while the second stays", PLACED,
+	  { EXTEND, 2, 4, false }, 1, ":00a :11b........ :.........." },
+	{ "also to a further domain", PLACED,
+	  { EXTEND, 2, 4, false }, 1, "A:00a. B:11b........ C:.........." },
+	{ "and with three legs", PLACED,
+	  { EXTEND, 3, 2, false }, 1, ":00a... :11b :22c....... :...." },
 	{ "a leg grows in the domain where it ends", PLACED,
 	  { EXTEND, 2, 2, false }, 1, "C:1111.... B:.xx.......... :000 B:. B:0" },
 };

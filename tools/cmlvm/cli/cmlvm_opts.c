@@ -127,7 +127,7 @@ static void line_read(const struct opt_def *defs, int argc, char **argv, struct 
 
 	defs_to_getopt(defs, count, &longs, &shorts);
 	read->given = cmlvm_alloc(room, sizeof(*read->given));
-	read->positional = cmlvm_alloc((size_t)argc, sizeof(*read->positional));
+	read->positional = read->parsed = cmlvm_alloc((size_t)argc, sizeof(*read->parsed));
 	hyphens_drop(argc, argv, &read->plain);
 	optind = 0;
 	opterr = 0;
@@ -163,7 +163,8 @@ void opts_parse(const struct opt_def *defs, char **argv, struct opts *opts)
 void opts_free(struct opts *opts)
 {
 	free(opts->given);
-	free(opts->positional);
+	free(opts->parsed);
+	args_free(&opts->placed);
 	args_free(&opts->plain);
 	memset(opts, 0, sizeof(*opts));
 }
@@ -191,6 +192,14 @@ void opts_set(struct opts *opts, const char *name, const char *value)
 	args_add(&opts->plain, value);
 	opts_add_flag(opts, name);
 	opts->given[kept].value = opts->plain.word[opts->plain.count - 1];
+}
+
+void opts_set_positional(struct opts *opts, struct args words)
+{
+	args_free(&opts->placed);
+	opts->placed = words;
+	opts->positional = (const char **)words.word;
+	opts->positional_count = words.count;
 }
 
 unsigned int opts_count(const struct opts *opts, const char *name)

@@ -31,6 +31,8 @@ struct opts {
 	size_t given_count;
 	const char **positional; /* point into argv */
 	size_t positional_count;
+	const char **parsed; /* the memory of @positional, unless @placed has it */
+	struct args placed;
 	struct args plain; /* the words and values that were rewritten */
 	char **argv; /* as typed, with the name of the command first; borrowed */
 	bool is_malformed; /* an option is unknown, lacks its value or has one too many */
@@ -73,6 +75,8 @@ void opts_without(const struct opts *opts, const char *without, struct opts *out
 /* Append only those in @with. */
 void opts_emit_only(const struct opts *opts, const char *with, struct args *args);
 
+/* Takes over @words as the positional arguments. */
+void opts_set_positional(struct opts *opts, struct args words);
 /* Append the positional arguments from number @first on. */
 void opts_emit_positional(const struct opts *opts, size_t first, struct args *args);
 

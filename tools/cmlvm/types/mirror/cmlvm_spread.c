@@ -132,29 +132,137 @@ static bool joins_legs(const struct legs *legs, const struct allocation *found)
 
 enum trial { NO_EXTENSION, LEGS_APART, LEGS_JOINED };
 
-static enum trial extension_try(const char *vg, const struct legs *legs, const struct opts *opts,
-				const char *alloc)
+static bool allocation_try(const char *vg, const struct opts *opts, const char *alloc,
+			   struct allocation *found)
 {
-	ARGS_AUTO command = {};
-	enum trial result = NO_EXTENSION;
-	struct allocation found;
+	ARGS_AUTO command = args_of("lvextend");
 
-	args_add(&command, "lvextend");
 	args_addf(&command, "--alloc=%s", alloc);
 	opts_emit_only(opts, "size extents stripes stripesize", &command);
 	opts_emit_positional(opts, 0, &command);
-	if (allocator_try(vg, &command, opts, &found))
+	return allocator_try(vg, &command, opts, found);
+}
+
+static enum trial extension_try(const char *vg, const struct legs *legs, const struct opts *opts,
+				const char *alloc)
+{
+	enum trial result = NO_EXTENSION;
+	struct allocation found;
+
+	if (allocation_try(vg, opts, alloc, &found))
 		result = joins_legs(legs, &found) ? LEGS_JOINED : LEGS_APART;
 	free(found.area);
 	return result;
+}
+
+/* The choice of one PV for each leg's new extents. */
+struct leg_pvs {
+	const struct vg_model *model;
+	const struct legs *legs;
+	const struct opts *opts;
+	const enum pv_rank *rank;
+	const struct vgtext_pv *pv[MIR_LEGS_MAX];
+};
+
+/* Returns the argument by which the user offers @pv, "" if all PVs are offered, or else NULL. */
+static const char *pv_argument(const struct leg_pvs *c, const struct vgtext_pv *pv)
+{
+	for (size_t i = 1; i < c->opts->positional_count; i++)
+		if (resolve_pv_matches(c->opts->positional[i], pv->path,
+				       vg_model_pv_tags(c->model, pv)))
+			return c->opts->positional[i];
+	return c->opts->positional_count < 2 ? "" : NULL;
+}
+
+static bool pv_suits(const struct leg_pvs *c, unsigned int leg, const struct vgtext_pv *pv)
+{
+	enum pv_rank rank = c->rank[pv - c->model->pvs->pv];
+
+	for (unsigned int other = 0; other < c->legs->leg_count; other++)
+		if (other != leg && (leg_is_beside(c->legs, other, pv->path) ||
+				     (c->pv[other] && domains_are_shared(c->pv[other]->path,
+									 pv->path))))
+			return false;
+	/* A leg that is out of service can still grow where it is. */
+	return pv_argument(c, pv) && rank != PV_RANK_CLOSED &&
+	       (rank != PV_RANK_OUT_OF_SERVICE || leg_is_beside(c->legs, leg, pv->path));
+}
+
+/* A leg stays in its domain if @extents fit there. Otherwise it takes the PV with the most room. */
+static void leg_pv_choose(struct leg_pvs *c, unsigned int leg, uint64_t extents)
+{
+	uint64_t best = 0;
+
+	for_each_pv(pv, c->model) {
+		uint64_t free_count = vg_model_pv_free(c->model, pv);
+		uint64_t score = leg_is_beside(c->legs, leg, pv->path) ? UINT32_MAX + free_count :
+									 free_count;
+
+		if (free_count >= extents && score > best && pv_suits(c, leg, pv)) {
+			c->pv[leg] = pv;
+			best = score;
+		}
+	}
+}
+
+/* Returns how many extents each leg gets, or 0 if LVM finds none or stripes them. */
+static uint64_t growth_of(const char *vg, const struct legs *legs, const struct opts *opts)
+{
+	struct allocation found;
+	uint64_t extents = 0;
+	bool is_striped = false;
+
+	(void)allocation_try(vg, opts, "normal", &found);
+	for (size_t i = 0; i < found.count; i++) {
+		extents += found.area[i].index ? 0 : found.area[i].extent_count;
+		is_striped |= found.area[i].index >= legs->leg_count;
+	}
+	free(found.area);
+	return is_striped ? 0 : extents;
+}
+
+/* If a leg cannot cling, LVM gives the PVs to the legs in the order of its arguments. */
+static bool pvs_name_in_order(const char *vg, const struct legs *legs, struct opts *opts)
+{
+	uint64_t extents = growth_of(vg, legs, opts);
+	struct leg_pvs c = { .model = metadata_model(vg, opts), .legs = legs, .opts = opts };
+	struct opts ordered = *opts;
+	struct args named;
+	struct mir_src src;
+
+	if (!extents || !c.model ||
+	    !pv_rank_keeps_size(opts_value(opts, "size"), opts_value(opts, "extents")))
+		return false;
+	src = c.model->src;
+	c.rank = pv_ranks_read(&src, &(struct pv_rank_request){});
+	CM_ASSERT(c.rank);
+	for (unsigned int leg = 0; leg < legs->leg_count; leg++) {
+		leg_pv_choose(&c, leg, extents);
+		if (!c.pv[leg])
+			return false;
+	}
+	named = args_of(opts->positional[0]);
+	for (unsigned int leg = 0; leg < legs->leg_count; leg++)
+		resolve_pv_emit(c.pv[leg]->path, resolve_pv_ranges(pv_argument(&c, c.pv[leg])),
+				&named);
+	ordered.positional = (const char **)named.word;
+	ordered.positional_count = named.count;
+	if (extension_try(vg, legs, &ordered, "normal") != LEGS_APART) {
+		args_free(&named);
+		return false;
+	}
+	opts_set_positional(opts, named);
+	opts_set(opts, "alloc", "normal");
+	return true;
 }
 
 /* "cling" holds whatever is allocated in the meantime. Only "normal" can enter a new domain. */
 static bool policy_choose(const char *vg, const struct legs *legs, struct opts *opts)
 {
 	enum trial trial = extension_try(vg, legs, opts, "cling");
+	bool may_leave = has_policy(legs, opts, "normal");
 
-	if (trial == NO_EXTENSION && has_policy(legs, opts, "normal")) {
+	if (trial == NO_EXTENSION && may_leave) {
 		trial = extension_try(vg, legs, opts, "normal");
 		if (trial == LEGS_APART)
 			return true;
@@ -164,7 +272,8 @@ static bool policy_choose(const char *vg, const struct legs *legs, struct opts *
 		return true;
 	/* By default LVM clings to the PV on which a leg begins. Now it takes the last one. */
 	settings_override(opts, "allocation/maximise_cling=0");
-	return extension_try(vg, legs, opts, "cling") == LEGS_APART;
+	return extension_try(vg, legs, opts, "cling") == LEGS_APART ||
+	       (may_leave && pvs_name_in_order(vg, legs, opts));
 }
 
 static int array_tags_edit(const void *vg, const char *text, char **edited, struct cm_errmsg *err)
@@ -267,9 +376,8 @@ int spread_refuse(const struct vg_lv *lv, const struct opts *opts, int r)
 {
 	if (r != -ENOSPC)
 		return STOCK_FAILED;
-	(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure domain. Name "
-		      "a PV for each leg, in the order of the legs, or add a PV to the domain that "
-		      "is full; " DOMAINS_OVERRIDE ".\n", lv->vg, lv->lv);
+	(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure domain. Extend "
+		      "it in smaller steps, or add a PV for the leg that lacks room; " DOMAINS_OVERRIDE ".\n", lv->vg, lv->lv);
 	policy_explain_snapshots(lv, opts);
 	return STOCK_FAILED;
 }

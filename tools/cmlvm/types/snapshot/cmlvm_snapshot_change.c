@@ -152,7 +152,7 @@ static int mirrored_extend(const struct vg_lv *lv, const struct vg_lv *store, st
 	int code;
 
 	opts_without(opts, "", &e.apart);
-	e.apart.plain = (struct args){};
+	e.apart.plain = e.apart.placed = (struct args){};
 	e.confined = spread_confine(store, &e.apart);
 	if (!is_forced || !fits_only_unmirrored(&e, opts, &unmirror)) {
 		code = e.confined ? spread_refuse(store, opts, e.confined) :
@@ -173,6 +173,7 @@ static int mirrored_extend(const struct vg_lv *lv, const struct vg_lv *store, st
 	}
 	free(e.apart.given);
 	args_free(&e.apart.plain);
+	args_free(&e.apart.placed);
 	return code;
 }
 
