@@ -2,6 +2,7 @@
 #include "lib/daemon/pacemaker.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -26,6 +27,16 @@ bool pacemaker_owns_locks(void)
 bool pacemaker_is_standby(void)
 {
 	return !access(STANDBY_FILE, F_OK);
+}
+
+/* By the socket of its fencer, which costs less than a search of all processes. */
+bool pacemaker_fencer_runs(void)
+{
+	char *sockets = file_text("/proc/net/unix");
+	bool is_found = sockets && strstr(sockets, "stonith-ng");
+
+	free(sockets);
+	return is_found;
 }
 
 void pacemaker_volume_each(cib_volume_fn *fn, void *ctx)

@@ -25,6 +25,9 @@ bool pacemaker_owns_locks(void);
 /* Are they stopped on this node for that reason? */
 bool pacemaker_is_standby(void);
 
+/* Does its fencer run on this node? */
+bool pacemaker_fencer_runs(void);
+
 void pacemaker_volume_each(cib_volume_fn *fn, void *ctx);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* fence_devices.c - the fence devices of dlm.conf, and those that dlm_controld has loaded. */
 #include <errno.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -91,8 +92,32 @@ static uint64_t line_digest(uint64_t seed, const char *line)
 /* A device and the lines up to the next one that is empty or indented. */
 struct section {
 	char device[256];	/* "" outside of one */
-	uint64_t digest;
+	uint64_t digest;	/* of the real agent and its arguments */
+	uint64_t helper_digest;	/* of our helper's path, or 0 if the device does not use it */
 };
+
+/* Returns false if @line names no agent. It loses the name of our helper. */
+static bool section_begin(struct section *section, char *line, struct reply *devices)
+{
+	char agent[256], path[PATH_MAX];
+	int start = 0, end = 0;
+
+	if (sscanf(line, "%*s %255s %n%255s %n", section->device, &start, agent, &end) != 2)
+		return false;
+	section->helper_digest = 0;
+	if (!strcmp(section->device, FENCE_DEVICE) && !fnmatch("*/cmirror/fence", agent, 0) &&
+	    !strncmp(line + end, FENCE_AGENT_KEY, strlen(FENCE_AGENT_KEY))) {
+		if (!program_find(agent, DAEMON_PATH, path))
+			agent_add(devices, agent, "", false, 0);
+		section->helper_digest = line_digest(0, agent);
+		memset(line + start, ' ', (size_t)(end - start) + strlen(FENCE_AGENT_KEY));
+		if (sscanf(line + start, "%255s", agent) != 1)
+			return false;
+	}
+	section->digest = line_digest(0, line);
+	agent_add(devices, agent, line, false, 0);
+	return true;
+}
 
 /* Returns false if @line does not belong in @section. */
 static bool section_continue(struct section *section, const char *line, struct reply *devices)
@@ -109,6 +134,8 @@ static bool section_continue(struct section *section, const char *line, struct r
 		return false;
 	reply_add_number(devices, "connect", strtoul(node + strlen("node="), NULL, 10));
 	reply_add_number(devices, "digest", line_digest(section->digest, line));
+	reply_add_number(devices, "fixed",
+			 section->helper_digest ?: line_digest(section->digest, line));
 	reply_add(devices, "", "");
 	return true;
 }
@@ -131,10 +158,7 @@ void fence_devices_parse(FILE *file, struct reply *devices)
 			if (is_good)
 				agent_add(devices, agent, line, true, line_digest(0, line));
 		} else if (!strncmp(line, "device", strlen("device"))) {
-			is_good = sscanf(line, "%*s %255s %255s", section.device, agent) == 2;
-			section.digest = line_digest(0, line);
-			if (is_good)
-				agent_add(devices, agent, line, false, 0);
+			is_good = section_begin(&section, line, devices);
 		}
 	}
 	free(line);
@@ -168,18 +192,19 @@ struct loaded {
 	int64_t started_ns;	/* of this dlm_controld */
 	uint32_t is_unverified, count;
 	struct {
-		uint64_t nodeid, digest;
+		uint32_t nodeid, fixed;
+		uint64_t digest;
 	} node[NODES_MAX];
 };
 
-/* 0 if the file gives that node no device. */
-static uint64_t node_digest(const struct reply *devices, uint64_t nodeid)
+/* @kind is "digest" or "fixed". The result is 0 if the file gives that node no device. */
+static uint64_t node_digest(const struct reply *devices, uint64_t nodeid, const char *kind)
 {
 	uint64_t digest = 0;
 
 	for (size_t i = 0; i < devices->count; i++) {
 		const struct object *object = &devices->object[i];
-		uint64_t own = object_number(object, "digest");
+		uint64_t own = object_number(object, object_is(object, "agent") ? "digest" : kind);
 
 		if (own &&
 		    (object_is(object, "agent") || object_number(object, "connect") == nodeid))
@@ -213,7 +238,7 @@ static bool record_extend(struct loaded *loaded, const struct reply *devices)
 	uint32_t before = loaded->count;
 
 	PATH_EACH(member, DLM_CLUSTER_DIR "/comms/[0-9]*") {
-		uint64_t nodeid = strtoul(basename(member), NULL, 10);
+		uint32_t nodeid = (uint32_t)strtoul(basename(member), NULL, 10);
 		uint32_t at = 0;
 
 		while (at < loaded->count && loaded->node[at].nodeid != nodeid)
@@ -221,7 +246,8 @@ static bool record_extend(struct loaded *loaded, const struct reply *devices)
 		if (at < loaded->count || loaded->count >= NODES_MAX)
 			continue;
 		loaded->node[loaded->count].nodeid = nodeid;
-		loaded->node[loaded->count++].digest = node_digest(devices, nodeid);
+		loaded->node[loaded->count].fixed = (uint32_t)node_digest(devices, nodeid, "fixed");
+		loaded->node[loaded->count++].digest = node_digest(devices, nodeid, "digest");
 	}
 	return loaded->count != before;
 }
@@ -242,9 +268,13 @@ static void changes_add(bool records, struct reply *devices)
 		return;
 	}
 	for (uint32_t i = 0; i < loaded.count; i++) {
-		if (loaded.node[i].digest == node_digest(devices, loaded.node[i].nodeid))
+		uint32_t nodeid = loaded.node[i].nodeid;
+		uint32_t fixed = (uint32_t)node_digest(devices, nodeid, "fixed");
+
+		if (loaded.node[i].digest == node_digest(devices, nodeid, "digest") ||
+		    (fixed && loaded.node[i].fixed == fixed))
 			continue;
-		reply_add_number(devices, "changed", loaded.node[i].nodeid);
+		reply_add_number(devices, "changed", nodeid);
 		reply_add_number(devices, "had_device", loaded.node[i].digest != 0);
 		reply_add(devices, "", "");
 	}

@@ -26,7 +26,7 @@ static const struct {
 	[FINDING_NONE] = { "", SEVERITY_OK, CLASS_FAULT, "" },
 
 	ROW(NODE_DOWN, "node-down", WARNING, FAULT,
-	    "start the node; if it is retired, remove it from corosync.conf"),
+	    "start the node; if it is retired, remove it from the plan, and run cmirrorctl setup"),
 	ROW(NODE_LOST, "node-lost", CRITICAL, FAULT,
 	    "if this lasts, check the fencing: cmirrorctl doctor"),
 	ROW(NODE_UNKNOWN, "node-unknown", UNKNOWN, FAULT,

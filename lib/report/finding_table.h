@@ -14,6 +14,8 @@ const char *severity_word(enum severity severity);
 /* A word of a later release counts as unknown. */
 enum severity severity_of(const char *word);
 
+#define IF_NODES_ARE_OFF "if you are certain that the absent nodes are off: cmirrorctl force-quorum"
+
 enum finding_id {
 	FINDING_NONE,
 	/* Nodes */

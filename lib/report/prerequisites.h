@@ -16,6 +16,9 @@
 #define DLM_CONF_FILE		"/etc/dlm/dlm.conf"
 #define COROSYNC_CONF_FILE	"/etc/corosync/corosync.conf"
 #define DLM_CLUSTER_DIR		"/sys/kernel/config/dlm/cluster"
+/* The device of cmirrorctl setup. Its agent is scripts/units/fence, and the real one follows. */
+#define FENCE_DEVICE		"power"
+#define FENCE_AGENT_KEY		"agent="
 #define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
 
 /* ---- prerequisites.c ---- */
@@ -55,7 +58,7 @@ enum finding_id setting_finding(const char *key);
 /*
  * Parses dlm.conf, or NULL, as dlm_controld does. No object has an argument, which may be secret:
  *	agent=PROGRAM [helper=PROGRAM has_helper] is_found is_for_all [digest]
- *	connect=NODEID digest
+ *	connect=NODEID digest fixed	the last leaves out what our helper reads for each fencing
  *	bad_line=NUMBER		where dlm_controld stops reading
  */
 void fence_devices_parse(FILE *file, struct reply *devices);

@@ -6,38 +6,7 @@
 set -u
 : "${CM_TOP_SRCDIR:=$(cd "$(dirname "$0")/../.." && pwd)}" "${CM_TOP_BUILDDIR:=$CM_TOP_SRCDIR}"
 . "$CM_TOP_SRCDIR/test/lib/tap.sh"
-data=$CM_TOP_SRCDIR/test/build/data/setup
-SETUP_NODES=$(mktemp -d)
-trap 'rm -rf "$SETUP_NODES"' EXIT
-export SETUP_NODES PATH=$data:$PATH
-
-# nodes [FILTER]: fresh nodes, changed by this jq filter. $n is the node's number.
-nodes() {
-	rm -f "$SETUP_NODES"/*
-	jq -ncf <(cat "$data/nodes.jq"; echo "range(1; 6) as \$n | node(\$n) | ${1:-.}") \
-		> "$SETUP_NODES/facts" || echo "Bail out! $1"
-}
-
-# setup PLAN SED [OPTION]: with the plan changed by that script.
-setup() {
-	said=$(sed "$2" "$data/$1.plan" | "$CM_TOP_BUILDDIR/tools/cmirrorctl" setup "${@:3}" - 2>&1)
-	status=$?
-}
-
-# refuses FILTER PLAN SED PATTERN
-refuses() {
-	nodes "$1"
-	setup "$2" "$3"
-	like "refused: $4" "$status $(tr '\n' ' ' <<< "$said")" "^1 .*$4.* nothing was changed \$"
-	is 'before any change' "$(grep -sE 'systemctl -q (stop|start)|mv ' "$SETUP_NODES/log")" ''
-}
-
-# changes FILTER PLAN SED: $steps are the lines of a dry run, without those of files.
-changes() {
-	nodes "$1"
-	setup "$2" "$3" --dry-run
-	steps=$(grep -v '^ ' <<< "$said")
-}
+. "$CM_TOP_SRCDIR/test/lib/setup.sh"
 
 for plan in agent sites; do
 	changes . $plan ''
@@ -57,11 +26,12 @@ setup agent ''
 like 'a step that fails' "$said" '^cmirrorctl: node-1: cannot start dlm: made to fail; journalctl'
 is 'is the last' "$status $(grep -c vgcreate "$SETUP_NODES/log")" '1 0'
 
-for text in action=status /dev/tcp/10.0.0.2/21064; do
-	nodes
-	echo $text > "$SETUP_NODES/fails"
+for text in action=status /dev/tcp/10.0.0.2/21064 'modprobe dm-log-cmirror'; do
+	nodes 'del(.has_loaded_module)'
+	echo "$text" > "$SETUP_NODES/fails"
 	setup agent ''
-	like "a check with $text fails" "$said" 'cannot (get the power|reach TCP port 21064)'
+	like "a check with $text fails" "$said" \
+		'cannot (get the power|reach TCP port 21064|load the k)'
 	is 'and nothing changes' "$status $(grep -c systemctl "$SETUP_NODES/log")" '1 0'
 done
 
@@ -148,11 +118,23 @@ asked() {
 }
 nodes "$by_pcs"
 like 'the questions offer no GFS2 under Pacemaker' \
-	"$(asked alpha '' 'node-1 node-2 node-3' '1 3' pacemaker '' 400M '')" \
+	"$(asked alpha '' 'node-1 node-2 node-3' '1 3' pacemaker '' '' '')" \
 	'^status 0 .*fence: pacemaker.vg: vg$'
 nodes
+like 'each wrong answer is asked for again' \
+	"$(asked 'two words' alpha '' node-1 '' 'node-1 node-9' '' '' 'node-1 node-2' '' 9 '1 2' \
+		'1 3' fence_scsi '' '' 'a b' '' s3cret bmc1 ip=bmc1 ip=bmc2 global '' 1,5G '' \
+		2G '' '' y '' all '' 'ops@' ops@example.com)" \
+	"^status 0 cluster: alpha.nodes: node-1 node-2.luns: /dev/mapper/a /dev/mapper/b.fence: \
+fence_ipmilan lanplus=1 username=admin password=s3cret.fence node-1: ip=bmc1.fence node-2: ip=bmc2.\
+vg: vg.gfs2 data: all /srv/data.mail: ops@example.com\$"
+nodes 'del(.luns[].ids)'
+like 'LUNs that name no array get a name' \
+	"$(asked alpha '' 'node-1 node-2' '' '1 2' x y '' '' s ip=1 ip=2 '' '' '')" \
+	'^status 0 .*luns x: /dev/mapper/a.luns y: /dev/mapper/b.fence'
+nodes
 like 'and heartbeat for two sites' \
-	"$(asked alpha 'east west' node-1 node-2 node-5 1 3 '' '2 4 5' '' '')" \
+	"$(asked alpha 'east west' node-1 node-2 node-5 1 3 '' '2 4 5' '' '' '')" \
 	'^status 0 .*luns west: /dev/mapper/b.heartbeat: .*/hb3.vg: vg$'
 
 # The plans that each release has read or written still describe the same clusters.
@@ -181,7 +163,7 @@ refuses '.lvm_error = "hangs" | del(.luns)' agent '' 'node-1: LVM does not work:
 refuses '.lockspaces = set(["lvm_old"])' agent '' 'node-1 uses the shared VG old'
 refuses '.mounts["/srv/data"] = "ext4"' agent '' 'line 9: node-1 has another file system at'
 refuses 'member(3)' agent s/alpha/beta/ 'node-1 belongs to the cluster "alpha", not beta'
-refuses 'member(3)' agent 's/ node-3$//; /node-3:/d' 'the plan lacks node-3'
+refuses 'member(3)' agent 's/ node-3$//; /node-3:/d' 'the plan lacks node-3, .* confirm its removal'
 refuses 'member(3)' agent '$a token: 5' 'another token timeout'
 refuses 'if $n < 3 then member(2) else with_vg end' agent "$four" 'would lose quorum among 4 nodes'
 refuses with_vg agent '' "node-1 sees a VG vg that is not this cluster's"
@@ -196,6 +178,12 @@ refuses '.luns[0].names["/dev/dm-0"] = "y"' agent 's,/mapper/b,/dm-0,' 'is the s
 refuses '.luns[0].is_filtered = true' agent '' 'a filter in lvm.conf rejects /dev/mapper/a'
 refuses '.luns[1].ids = .luns[0].ids' agent '' 'the LUNs are on 1 array'
 refuses . agent s/400M/1G/ 'the file systems need 1028 MiB on each of 2 arrays'
+refuses 'del(.luns[1].ids)' agent '' 'cannot tell the array of /dev/mapper/b'
+refuses '.luns[1].sector_bytes = 4096' agent '' 'a has sectors of 512 bytes, and .*b of 4096'
+refuses '.filled = set(["/srv/data"])' agent '' '/srv/data on node-1 is no empty directory'
+refuses '.luns[1].content = "data"' agent '' 'blkdiscard -z -o 960M /dev/mapper/b && blkdiscard'
+refuses 'del(.programs.sendmail)' agent '$a mail: root' 'sendmail is missing'
+refuses . agent 's/s3cret/********/' 'no node has the secret for password='
 refuses 'del(.watchdog)' sites '' 'node-1 has no watchdog'
 refuses '.has_module = false' sites '' 'mirrors need the kernel module'
 refuses '.has_module = false' agent '' 'cmirror-dkms and the headers of the running kernel, or set'

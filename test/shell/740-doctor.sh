@@ -163,7 +163,7 @@ says warning mirrors 'recovery waits: n3 has left'
 says ok vgs 'shared: vg'
 examine 3 1
 says problem quorum 'no quorum: 1 of 3 votes.*bring back n1, n2'
-! has fence_ack <<< "$said" || die "it tells the minority to call the others dead"
+! has force-quorum <<< "$said" || die "it tells the minority to call the others dead"
 before=$(fencings 3)
 crash 3
 fence_mode ok

@@ -31,7 +31,7 @@ setup_agent
 before=$(setup_state)
 
 echo "== the questions; the last answer declines"
-printf '%s\n' alpha '' 'n1, n2' '' '1 7' '1 2' '' '' secret ip=bmc1 ip=bmc2 '' 96M '' n \
+printf '%s\n' alpha '' 'n1, n2' '' '1 7' '1 2' '' '' secret ip=bmc1 ip=bmc2 '' 96M '' '' n \
 	> "$RIG_DIR/answers"
 said=$(on 1 "script -qE never -c 'cmirrorctl setup' /dev/null < /host/answers") || :
 echo "[$SECONDS s] $said"

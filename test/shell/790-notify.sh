@@ -48,8 +48,9 @@ echo '== all services restart, and one clvmd'
 for n in 1 2 3; do
 	signal "$n" TERM cmirror-notify
 	wait_for 20 'the end of the service' has_ended "$n" cmirror-notify
-	on "$n" rm /run/cmirror/notify
 done
+# Not earlier, or a node that has yet to read the sender's ledger would send the message again.
+on_all rm /run/cmirror/notify
 signal 1 KILL clvmd
 on 1 clvmd
 for n in 1 2 3; do monitor_start "$n"; done

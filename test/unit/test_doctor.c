@@ -188,7 +188,7 @@ static void test_dlm(void)
 	finds("!quorum !dlm", "they wait for quorum");
 	EDIT(LOCKSPACES, "is_running=1", "is_running=0");
 	EDIT(DLM_STATUS, "node 1", "fence 3 nodedown pid 7 actor 1 fail 9 fence 0 now 11\nnode 1");
-	finds("!fencing !dlm", "dlm_tool fence_ack 3\n");
+	finds("!fencing !dlm", "cmirrorctl force-quorum\n");
 	EDIT(DLM_CONFIG, "quorum_fencing=1", "quorum_fencing=0");
 	finds("?dlm ?dlm", "enable_quorum_lockspace is 0");
 	EDIT(DLM_CONFIG, "lockspace=0 (set_config)", "lockspace=1 (dlm.conf)");

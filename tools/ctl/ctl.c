@@ -90,6 +90,7 @@ static void option_take(int nr, struct call *call)
 	call->is_cluster_wide |= nr == OPT_CLUSTER;
 	call->as_metrics |= nr == OPT_METRICS;
 	call->is_dry_run |= nr == OPT_DRY_RUN;
+	call->erases |= nr == OPT_ERASE;
 	call->repairs |= nr == OPT_REPAIR;
 	call->overwrites |= nr == OPT_OVERWRITE;
 	call->is_confirmed |= nr == OPT_YES;

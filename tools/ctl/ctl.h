@@ -41,7 +41,7 @@ struct call {
 	unsigned int mirrors;
 	bool sets_mirrors, applies;
 	bool prefers, removes;
-	bool is_dry_run;		/* of setup */
+	bool is_dry_run, erases;	/* of setup */
 	const char *lockspace;		/* of region create, or NULL */
 	bool is_cluster_wide, shows_all;
 	const char *svg, *output;	/* files, or NULL */
@@ -65,6 +65,7 @@ verb_fn verb_pause, verb_resume, verb_rate, verb_check, verb_confirm_off, verb_d
 verb_fn verb_health, verb_leg_offline, verb_leg_online, verb_force_activate, verb_force_metadata;
 verb_fn verb_accept_pv, verb_accept_risk, verb_domain, verb_what_if, verb_snapshot_sets;
 verb_fn verb_setup, verb_setup_luns, verb_setup_fence_test, verb_setup_facts;
+verb_fn verb_setup_show, verb_setup_take_down, verb_force_quorum;
 verb_fn verb_replace, verb_rescue, verb_rescue_overlay, verb_rescue_stop, verb_rescue_convert;
 /* With a @pv of "", the newest visible copy is chosen, but a fork is not resolved. */
 int metadata_force(const char *vg, const char *pv, struct cm_errmsg *said);

@@ -12,6 +12,7 @@
 #define RATES		"10M|100M|1G|unlimited"
 #define PVS		":file|:array"
 #define JSON		{OPT_JSON, "print one line of JSON"}
+#define DRY_RUN		{OPT_DRY_RUN, "show the changes, and make none"}
 #define YES		{OPT_YES, "do not ask for confirmation"}
 #define INTERVAL	{OPT_INTERVAL, "the time between frames; the default is 1"}
 #define COUNT		{OPT_COUNT, "exit after N frames"}
@@ -30,6 +31,7 @@ const struct ctl_option ctl_options[OPT_END] = {
 	[OPT_COUNT] = {"count", "N", NULL},
 	[OPT_DELETE] = {"delete", NULL, NULL},
 	[OPT_DRY_RUN] = {"dry-run", NULL, NULL},
+	[OPT_ERASE] = {"erase", NULL, NULL},
 	[OPT_FENCE_AFTER] = {"fence-after", "SECONDS", NULL},
 	[OPT_FROM] = {"from", "PV", PVS},
 	[OPT_INTERVAL] = {"interval", "SECONDS", NULL},
@@ -117,13 +119,20 @@ const struct verb ctl_verbs[] = {
 	 .summary = "prove fencing: have the cluster reset each node in turn",
 	 .details = "The node that runs the command is last, and its reset ends the session.\n",
 	 .options = {YES}},
+	{"setup", "show", .run = verb_setup_show, .names = NAMES_ANY, .group = GROUP_CONFIGURE,
+	 .arguments = "[VG]", .completion = ":vg",
+	 .summary = "print the cluster's plan, without its secrets"},
+	{"setup", "take-down", .run = verb_setup_take_down, .names = NAMES_ANY,
+	 .group = GROUP_CONFIGURE, .arguments = "PLAN", .completion = ":file",
+	 .summary = "end the cluster on all nodes, and keep its data",
+	 .options = {{OPT_ERASE, "destroy the data, and leave blank LUNs"}, DRY_RUN, YES}},
 	{"setup", "facts", .run = verb_setup_facts, .group = GROUP_CONFIGURE,
 	 .summary = "describe this node to the setup that runs on another"},
 	{"setup", .run = verb_setup, .names = NAMES_ANY, .group = GROUP_CONFIGURE,
 	 .is_featured = true, .arguments = "[PLAN]", .completion = ":file",
-	 .summary = "build a cluster over ssh, or add nodes and LUNs to it",
+	 .summary = "build a cluster over ssh, or change it to match a plan",
 	 .details = "Without a PLAN file, it asks. It checks everything before the first change.\n",
-	 .options = {{OPT_DRY_RUN, "show the changes, and make none"}}},
+	 .options = {DRY_RUN, {OPT_YES, "remove the nodes that the plan lacks, without asking"}}},
 	{"policy", .run = verb_policy, .names = NAMES_ANY, .group = GROUP_CONFIGURE,
 	 .is_featured = true, .arguments = "VG", .completion = ":vg",
 	 .summary = "show or set a VG's policy, and its space for mirrors",
@@ -231,6 +240,9 @@ const struct verb ctl_verbs[] = {
 	 .arguments = "VG DEVICE", .completion = ":vg :file",
 	 .summary = "declare that a PV has moved to the LUN of a device",
 	 .details = "The VG then writes to that LUN. Run it on one node.\n", .options = {YES}},
+	{"force-quorum", .run = verb_force_quorum, .group = GROUP_RECOVER,
+	 .summary = "go on without the absent nodes, which are switched off",
+	 .details = "If one of them still runs, data can be corrupted.\n", .options = {YES}},
 	{"confirm-off", .run = verb_confirm_off, .names = NAMES_SOME, .group = GROUP_RECOVER,
 	 .arguments = "NODE...", .completion = ":node ...",
 	 .summary = "confirm that the machine which a node has replaced is off",

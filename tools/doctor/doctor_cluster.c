@@ -138,8 +138,10 @@ void check_quorum(struct judge *j)
 		       votes, expected, needed);
 	if (!fact_is(j->facts, SOURCE_QUORUM, "Quorate", "Yes"))
 		judge_raise(j, FINDING_NO_QUORUM,
-			    "no quorum: %s\nbring back %s, or the network between", tally,
-			    away.count ? away.text : "the quorum device");
+			    "no quorum: %s\nbring back %s, or the network between%s", tally,
+			    away.count ? away.text : "the quorum device",
+			    /* A node that has been running may be the minority of a partition. */
+			    judge_process(j, "cmirrord") ? "" : "; " IF_NODES_ARE_OFF);
 	else if (away.count)
 		judge_raise(j, FINDING_NODE_DOWN, "%s%s\nbring back %s", tally,
 			    votes <= needed ? ": none to spare" : "", away.text);

@@ -112,8 +112,7 @@ static void pending_judge(struct judge *j)
 	if (len && !fact_is(j->facts, SOURCE_QUORUM, "Quorate", "No"))
 		judge_raise(j, FINDING_NODE_LOST,
 			    "%s is not fenced yet: locks and recovery wait\njournalctl -u dlm "
-			    "shows the agent's output; only if you are certain that the node is "
-			    "off: dlm_tool fence_ack %.*s", name, len, line);
+			    "shows the agent's output; " IF_NODES_ARE_OFF, name);
 }
 
 static void devices_judge(struct judge *j)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "lib/report/finding_table.h"
 #include "tools/setup/remote.h"
 
 #define STEP_LIMIT_S	900U
@@ -52,7 +53,7 @@ static const char *failures_of(const struct layout *layout, const struct step *s
 		if (!job[i].status)
 			continue;
 		if (step->command == layout->plan->agent)
-			cause = plan_hide_secrets(layout->plan, cause);
+			cause = plan_hide_secrets(step->input, cause);
 		text_add(&failures, "%s: %s: %s%s%s\n", job[i].host, what, cause,
 			 step->advice ? "; " : "", step->advice ?: "");
 	}
@@ -129,7 +130,9 @@ static void findings_add(const struct remote_job *job, json_t *problems, json_t 
 		const char *text = text_printf("%s%s%s", doc_text(finding, "text"),
 					       *cure ? " -> " : "", cure);
 
-		if (doc_is(finding, "verdict", "problem"))
+		/* The plan's fence arguments would not be the ones that fence. */
+		if (doc_is(finding, "verdict", "problem") ||
+		    doc_is(finding, "kind", finding_kind(FINDING_FENCING_OUTDATED)))
 			doc_set_add(doc_child(problems, text), job->host);
 		else if (doc_is(finding, "verdict", "warning"))
 			doc_set_add(doc_child(warnings, text), job->host);

@@ -15,11 +15,18 @@
 #include "lib/daemon/o2cb_conf.h"
 #include "lib/daemon/pacemaker.h"
 #include "lib/device/mount_table.h"
+#include "lib/report/corosync_state.h"
+#include "lib/report/prerequisites.h"
 #include "tools/doctor/doctor_ask.h"
 #include "tools/setup/corosync_conf.h"
 
 #define PATIENCE_MS	60000U
-#define PV_FIELDS	"pv_major,pv_minor,pv_free,pv_tags,vg_name,vg_lock_args,vg_tags"
+#define PV_FIELDS	"pv_major,pv_minor,pv_name,pv_free,pv_tags,vg_name,vg_lock_args,vg_tags," \
+			"vg_extent_size"
+/* Prints "PATH BLOCKS BLOCK_SIZE" for a mount, and "PATH" for what a mount would hide. */
+#define MOUNT_POINTS_SCRIPT \
+	"for p in $0; do if mountpoint -q $p; then stat -f -c '%n %b %S' $p; " \
+	"elif [ -e $p ] && [ -n \"$(ls -A $p)\" ]; then echo $p; fi; done 2> /dev/null"
 
 #define PROGRAM(...) { .argv = (const char *const[]){ __VA_ARGS__, NULL } }
 /* These take no lock, so they work before the cluster does. */
@@ -29,7 +36,10 @@
 		"--units", "b", "--nosuffix", "--config", \
 		"global/use_lvmlockd=0 devices/hints=\"none\"", "-o", fields)
 
-enum { ASK_UNITS, ASK_CMAP, ASK_MODULE, ASK_RUNNING, ASK_PROGRAMS, ASK_LVM_CONF, ASK_PVS, ASK_LVS };
+enum {
+	ASK_UNITS, ASK_QDEVICE, ASK_MODULE, ASK_RUNNING, ASK_PROGRAMS, ASK_MOUNT_POINTS,
+	ASK_LVM_CONF, ASK_PVS, ASK_LVS,
+};
 
 const char *facts_file(const json_t *facts, const char *path)
 {
@@ -41,6 +51,11 @@ const char *facts_file(const json_t *facts, const char *path)
 bool facts_have(const json_t *facts, const char *set, const char *name)
 {
 	return doc_get(doc_get(facts, set), name);
+}
+
+bool facts_have_node(const json_t *facts, const char *set, unsigned int id)
+{
+	return facts_have(facts, set, text_printf("%u", id));
 }
 
 static const char *line_of(const char *path)
@@ -56,11 +71,17 @@ const char *facts_multipath_path(const char *vg)
 	return text_printf(MULTIPATH_CONFS "%s.conf", vg);
 }
 
+const char *facts_plan_path(const char *vg)
+{
+	return text_printf(PLAN_DIR "/%s.plan", vg);
+}
+
 static void files_add(json_t *facts, const char *vg)
 {
 	const char *const paths[] = {
 		COROSYNC_CONF, DLM_CONF, LVM_CONF, O2CB_CLUSTER_CONF, O2CB_DEFAULTS, DLMD_DEFAULTS,
 		WATCHDOG_LOAD, NVME_RULES, FSTAB, (CM_CONF_FILE), facts_multipath_path(vg),
+		facts_plan_path(vg),
 	};
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(paths); i++) {
@@ -75,17 +96,6 @@ static void files_add(json_t *facts, const char *vg)
 		doc_set_text(doc_child(facts, "mounts"), text_escape(mount.point), mount.type);
 }
 
-static const char *address_text(const struct sockaddr *address)
-{
-	char text[NI_MAXHOST];
-
-	if (!address || (address->sa_family != AF_INET && address->sa_family != AF_INET6) ||
-	    getnameinfo(address, address->sa_family == AF_INET ? sizeof(struct sockaddr_in) :
-			sizeof(struct sockaddr_in6), text, sizeof(text), NULL, 0, NI_NUMERICHOST))
-		return "";
-	return text_printf("%s", text);
-}
-
 static void network_add(json_t *facts, const json_t *names)
 {
 	const struct addrinfo hints = { .ai_socktype = SOCK_DGRAM };
@@ -93,7 +103,7 @@ static void network_add(json_t *facts, const json_t *names)
 
 	if (!getifaddrs(&own)) {
 		for (const struct ifaddrs *at = own; at; at = at->ifa_next)
-			doc_set_add(doc_child(facts, "addresses"), address_text(at->ifa_addr));
+			doc_set_add(doc_child(facts, "addresses"), text_of_address(at->ifa_addr));
 		freeifaddrs(own);
 	}
 	DOC_EACH(name, names) {
@@ -103,7 +113,7 @@ static void network_add(json_t *facts, const json_t *names)
 			continue;
 		for (const struct addrinfo *at = found; at; at = at->ai_next)
 			doc_append(doc_array(doc_child(facts, "resolved"), doc_string(name)),
-				   json_string(address_text(at->ai_addr)));
+				   json_string(text_of_address(at->ai_addr)));
 		freeaddrinfo(found);
 	}
 }
@@ -112,6 +122,9 @@ static void lockspaces_add(json_t *facts)
 {
 	PATH_EACH(path, "/sys/kernel/dlm/*")
 		doc_set_add(doc_child(facts, "lockspaces"), basename(path));
+	/* A node that has failed stays there until it is fenced. */
+	PATH_EACH(path, DLM_CLUSTER_DIR "/spaces/*/nodes/*")
+		doc_set_add(doc_child(facts, "lock_holders"), basename(path));
 }
 
 /* softdog is the one without hardware, and ipmi_watchdog has no entry in sysfs. */
@@ -178,16 +191,62 @@ static void units_add(json_t *facts, const char *text)
 	}
 }
 
-static void corosync_add(json_t *facts, const char *text)
+static void corosync_add(json_t *facts, const char *qdevice)
+{
+	struct corosync_state state;
+
+	corosync_state_read(&state, PATIENCE_MS);
+	doc_set_text(facts, "cluster", state.cluster);
+	doc_set(facts, "is_two_node", json_boolean(state.is_two_node));
+	EACH_OF(node, &state, node) {
+		doc_set_add(doc_child(facts, "listed"), text_printf("%u", node->id));
+		if (node->is_member)
+			doc_set_add(doc_child(facts, "members"), text_printf("%u", node->id));
+	}
+	TEXT_EACH_LINE(line, qdevice)
+		if (text_starts(line, "Tie-breaker:"))
+			doc_set_number(facts, "tie_breaker",
+				       strtoul(line + strcspn(line, "0123456789"), NULL, 10));
+}
+
+static void mount_points_add(json_t *facts, const char *text)
 {
 	TEXT_EACH_LINE(line, text) {
-		if (text_starts(line, "totem.cluster_name ") && strstr(line, "= "))
-			doc_set_text(facts, "cluster", strstr(line, "= ") + 2);
-		if (text_starts(line, "runtime.members.") && strstr(line, "= joined"))
-			doc_count(facts, "members");
-		if (text_starts(line, "nodelist.node.") && strstr(line, ".ring0_addr "))
-			doc_count(facts, "listed");
+		const char *path = text_part(line, strcspn(line, " "));
+		char *rest;
+		uint64_t blocks = strtoull(line + strlen(path), &rest, 10);
+
+		if (blocks)
+			doc_set_number(doc_child(facts, "mounted_mib"), path,
+				       blocks * strtoull(rest, NULL, 10) >> 20);
+		else
+			doc_set_add(doc_child(facts, "filled"), path);
 	}
+}
+
+static uint64_t mib_of(const json_t *row, const char *field)
+{
+	return strtoull(doc_text(row, field), NULL, 10) >> 20;
+}
+
+static void pv_add(json_t *vg, const json_t *row)
+{
+	doc_set_text(vg, "lock_args", doc_text(row, "LVM2_VG_LOCK_ARGS"));
+	doc_set_number(vg, "extent_mib", mib_of(row, "LVM2_VG_EXTENT_SIZE"));
+	TEXT_EACH_WORD(tag, doc_text(row, "LVM2_VG_TAGS"), ",")
+		doc_set_add(doc_child(vg, "tags"), tag);
+	if (text_starts(doc_text(row, "LVM2_PV_NAME"), "/"))
+		doc_set_add(doc_child(vg, "pvs"), doc_text(row, "LVM2_PV_NAME"));
+	else
+		doc_count(vg, "missing_pvs");
+}
+
+static void lv_add(json_t *vg, const json_t *row)
+{
+	const char *name = doc_text(row, "LVM2_LV_NAME");
+
+	doc_set_text(doc_child(vg, "lvs"), name, doc_text(row, "LVM2_LV_TAGS"));
+	doc_set_number(doc_child(vg, "lv_mib"), name, mib_of(row, "LVM2_LV_SIZE"));
 }
 
 static json_t *lvm_add(json_t *facts, const char *name, const struct answer *answer)
@@ -199,6 +258,8 @@ static json_t *lvm_add(json_t *facts, const char *name, const struct answer *ans
 	doc_set(facts, "uses_lvmlockd", json_boolean(doc_is(conf, "use_lvmlockd", "1")));
 	doc_set(facts, "extends_snapshots",
 		json_boolean(strtol(threshold, NULL, 10) < 100));
+	doc_set(facts, "mixes_sector_sizes",
+		json_boolean(doc_is(conf, "allow_mixed_block_sizes", "1")));
 	doc_set(facts, "has_devices_file",
 		json_boolean(doc_is(conf, "use_devicesfile", "1") &&
 			     !access("/etc/lvm/devices/system.devices", F_OK)));
@@ -207,19 +268,14 @@ static json_t *lvm_add(json_t *facts, const char *name, const struct answer *ans
 
 		doc_set(pvs, text_printf("%s:%s", doc_text(row, "LVM2_PV_MAJOR"),
 					 doc_text(row, "LVM2_PV_MINOR")), row);
-		if (!*name || !doc_is(row, "LVM2_VG_NAME", name))
-			continue;
-		doc_set_text(doc_child(facts, "vg"), "lock_args",
-			     doc_text(row, "LVM2_VG_LOCK_ARGS"));
-		TEXT_EACH_WORD(tag, doc_text(row, "LVM2_VG_TAGS"), ",")
-			doc_set_add(doc_child(doc_get(facts, "vg"), "tags"), tag);
+		if (*name && doc_is(row, "LVM2_VG_NAME", name))
+			pv_add(doc_child(facts, "vg"), row);
 	}
 	TEXT_EACH_LINE(line, answer[ASK_LVS].text) {
 		json_auto_t *row = pairs_of(line, " ");
 
 		if (doc_get(facts, "vg") && doc_is(row, "LVM2_VG_NAME", name))
-			doc_set_text(doc_child(doc_get(facts, "vg"), "lvs"),
-				     doc_text(row, "LVM2_LV_NAME"), doc_text(row, "LVM2_LV_TAGS"));
+			lv_add(doc_get(facts, "vg"), row);
 	}
 	for (size_t i = ASK_LVM_CONF; i <= ASK_LVS; i++)
 		if (answer[i].status)
@@ -247,25 +303,29 @@ static void commands_add(json_t *facts, const json_t *request)
 				      "corosync-qdevice", "dlm", "cmirror-dlmd", "lvmlockd",
 				      "lvmlocks", "cmirrord", "csnapd", "clvmd", "cmirror-iscsi",
 				      "cmirror-nvme", "pacemaker"),
-		[ASK_CMAP] = PROGRAM("corosync-cmapctl", "totem.cluster_name", "runtime.members.",
-				     "nodelist.node."),
+		[ASK_QDEVICE] = PROGRAM("corosync-qdevice-tool", "-s"),
 		[ASK_MODULE] = PROGRAM("modinfo", "-n", "dm-log-cmirror"),
 		[ASK_RUNNING] = PROGRAM("sh", "-c", "cat /proc/[0-9]*/comm 2> /dev/null"),
 		[ASK_PROGRAMS] = PROGRAM("sh", "-c",
 					 "for p in $0; do echo $p=$(command -v $p); done",
 					 words_of(doc_get(request, "programs"))),
+		[ASK_MOUNT_POINTS] = PROGRAM("sh", "-c", MOUNT_POINTS_SCRIPT,
+					     words_of(doc_get(request, "mount_points"))),
 		[ASK_LVM_CONF] = PROGRAM(LVM_PATH, "lvmconfig", "--typeconfig", "full",
 					 "global/use_lvmlockd", "devices/use_devicesfile",
+					 "devices/allow_mixed_block_sizes",
 					 "activation/snapshot_autoextend_threshold"),
 		[ASK_PVS] = LVM_REPORT("pvs", PV_FIELDS),
-		[ASK_LVS] = LVM_REPORT("lvs", "vg_name,lv_name,lv_tags"),
+		[ASK_LVS] = LVM_REPORT("lvs", "vg_name,lv_name,lv_tags,lv_size"),
 	};
 	struct answer answer[CM_ARRAY_COUNT(question)];
 	json_auto_t *pvs = NULL;
 
 	ask_all(question, answer, CM_ARRAY_COUNT(question), PATIENCE_MS);
 	units_add(facts, answer[ASK_UNITS].text);
-	corosync_add(facts, answer[ASK_CMAP].text);
+	corosync_add(facts, answer[ASK_QDEVICE].text);
+	mount_points_add(facts, answer[ASK_MOUNT_POINTS].text);
+	doc_set(facts, "has_loaded_module", json_boolean(!access(MODULE_DIR, F_OK)));
 	doc_set(facts, "has_module",
 		json_boolean(!answer[ASK_MODULE].status || !access(MODULE_DIR, F_OK)));
 	TEXT_EACH_LINE(name, answer[ASK_RUNNING].text)
@@ -293,6 +353,7 @@ json_t *facts_collect(const json_t *request)
 	doc_set(facts, "has_systemd", json_boolean(!access("/run/systemd/system", F_OK)));
 	doc_set(facts, "pacemaker_owns_locks", json_boolean(pacemaker_owns_locks()));
 	doc_set(facts, "needs_restart", json_boolean(!access(RESTART_FLAG, F_OK)));
+	doc_set_text(facts, "fence_helper", CM_HELPER_DIR "/fence");
 	files_add(facts, doc_text(request, "vg"));
 	network_add(facts, doc_get(request, "names"));
 	lockspaces_add(facts);

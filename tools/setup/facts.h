@@ -7,6 +7,7 @@
  *
  *	vg, watchdog		of the plan
  *	names, paths, programs	arrays of hosts to resolve, LUNs to read, and programs to find
+ *	mount_points		an array of those of the plan
  *	lists_luns		read every LUN
  *	reads_ends		read both ends of a LUN, not only its start
  *
@@ -17,13 +18,20 @@
  *	units			by name: is_active, and state as in systemctl is-enabled
  *	programs		the path of each that exists
  *	running, lockspaces	sets of cluster daemons, and of DLM lockspaces
+ *	lock_holders		the set of the IDs of all nodes in those lockspaces
  *	mounts			the type of file system at each mount point
+ *	mounted_mib		the size of the file system at each of the request's mount points
+ *	filled			the set of the request's mount points that are no empty directory
  *	addresses, resolved	the set of its own; an array for each name
- *	cluster, members, listed	of the running corosync: its name, and two counts of nodes
- *	has_module, uses_lvmlockd, extends_snapshots, has_devices_file, needs_restart, lvm_error
+ *	cluster, is_two_node	of the running corosync
+ *	members, listed		the sets of the IDs of its members, and of all its nodes
+ *	tie_breaker		the node ID with which corosync-qdevice runs, or 0
+ *	has_module, has_loaded_module, needs_restart, fence_helper
+ *	uses_lvmlockd, extends_snapshots, has_devices_file, mixes_sector_sizes, lvm_error
  *	pacemaker_owns_locks	see lib/daemon/pacemaker.h
  *	watchdog		device, and its kernel module or ""
- *	vg			if visible: lock_args, the set tags, and lvs with the tags of each
+ *	vg			if visible: lock_args, extent_mib, missing_pvs, the sets tags and
+ *				pvs, and by the name of each LV its tags in lvs and its lv_mib
  *	luns			see facts_luns()
  */
 #ifndef CM_SETUP_FACTS_H
@@ -33,7 +41,7 @@
 #include "lib/report/overview/doc.h"
 #include "tools/setup/text.h"
 
-#define FACTS_FORMAT	1U
+#define FACTS_FORMAT	2U
 
 #define DLM_CONF	"/etc/dlm/dlm.conf"
 #define LVM_CONF	"/etc/lvm/lvm.conf"
@@ -41,6 +49,7 @@
 #define WATCHDOG_LOAD	"/etc/modules-load.d/cmirror-watchdog.conf"
 #define NVME_RULES	"/etc/udev/rules.d/90-cmirror-nvme.rules"
 #define MULTIPATH_CONFS	"/etc/multipath/conf.d/cmirror-"	/* then the VG, and ".conf" */
+#define PLAN_DIR	CM_SYSCONF_DIR "/cmirror"	/* it has a file VG.plan for each VG */
 #define FSTAB		"/etc/fstab"
 /* Exists from a change of cmirror.conf until the daemons have restarted. */
 #define RESTART_FLAG	CM_RUN_DIR "/setup-restart"
@@ -52,6 +61,7 @@ json_t *facts_collect(const json_t *request);
  *
  *	device, names	a name that outlasts a reboot, and the set of all names
  *	wwid		the same text for a LUN on all nodes, or ""
+ *	sector_bytes	its logical block size
  *	size_mib, ids	the latter as in struct array_ids
  *	content		blank, empty-pv, pv, region, path, used, read-only, data or unreadable;
  *			absent without a WWID, unless the request asks for this LUN
@@ -66,9 +76,11 @@ json_t *facts_luns(const json_t *request, const json_t *pvs);
 
 /* Each VG has its own file, so that two plans do not undo each other. */
 const char *facts_multipath_path(const char *vg);
+const char *facts_plan_path(const char *vg);
 
 /* For the answer. A file that is absent is NULL. */
 const char *facts_file(const json_t *facts, const char *path);
 bool facts_have(const json_t *facts, const char *set, const char *name);
+bool facts_have_node(const json_t *facts, const char *set, unsigned int id);
 
 #endif

@@ -49,6 +49,7 @@ static const char *number_of(const char *path)
 	       text_printf("%u:%u", major(st.st_rdev), minor(st.st_rdev));
 }
 
+/* Without @size_bytes, it is only read to tell a used LUN from one that is away. */
 static const char *disk_content(json_t *lun, uint64_t size_bytes, bool is_pv, bool reads_ends)
 {
 	static _Alignas(HB_SECTOR_MAX) uint8_t first[HB_SECTOR_MAX];
@@ -58,6 +59,8 @@ static const char *disk_content(json_t *lun, uint64_t size_bytes, bool is_pv, bo
 
 	if (fd < 0 || pread(fd, first, sizeof(first), 0) <= 0) {
 		content = "unreadable";
+	} else if (!size_bytes) {
+		content = "used";
 	} else if (!hb_header_decode(first, &header)) {
 		content = "region";
 		doc_printf(lun, "detail", "%" PRIx64 "/%u", header.id, header.count);
@@ -88,6 +91,8 @@ static const char *content_of(json_t *lun, const char *dir, const json_t *pv, bo
 			doc_set_add(doc_child(lun, "tags"), tag);
 		return "pv";
 	}
+	if (holder && text_starts(attribute(holder, "dm/uuid"), "LVM-"))
+		return disk_content(lun, 0, false, false);
 	if (holder || first_match(dir, "*/partition"))
 		return "used";
 	if (cm_sysfs_number("%s/ro", dir))
@@ -129,6 +134,8 @@ static void lun_add(json_t *luns, const char *dir)
 	doc_set_add(doc_child(lun, "names"), doc_text(lun, "device"));
 	doc_set_add(doc_child(lun, "names"), name);
 	doc_set_number(lun, "size_mib", cm_sysfs_number("%s/size", dir) * 512 / MIB);
+	doc_set_number(lun, "sector_bytes", cm_sysfs_number("%s/queue/logical_block_size", dir) ?:
+		       cm_sysfs_number("%s/../queue/logical_block_size", dir));
 	doc_set_text(lun, "ids", array_ids_at(dir).text);
 	doc_set_number(lun, "command_timeout", command_timeout_s(dir));
 	multipath_each_at(cm_dev_parse(number, &end), multipath_add, lun);

@@ -24,9 +24,13 @@ bool fence_test_is_own_node(const struct layout_node *node)
 
 static struct remote_job run(const struct layout_node *node, const char *command)
 {
-	struct remote_job job = { .host = node->name, .command = command };
+	struct remote_job job = { .host = node->name, .command = command, .output = "",
+				  .status = REMOTE_UNREACHABLE };
 
-	remote_run(&job, 1, COMMAND_LIMIT_S);
+	/* After the node's reset, ssh may have to ask for a passphrase again. */
+	job.errors = remote_connect(node->name);
+	if (!job.errors)
+		remote_run(&job, 1, COMMAND_LIMIT_S);
 	return job;
 }
 

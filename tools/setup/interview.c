@@ -8,13 +8,17 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "tools/setup/apply.h"
 #include "tools/setup/luns.h"
 
 #define SEPARATORS TEXT_BLANKS ","
 
 struct interview {
 	const char *text;	/* of the plan so far */
-	struct plan nodes;	/* only these are set */
+	struct plan plan;	/* as read from that */
+	const char *sites;	/* as words */
+	struct survey survey;
+	interview_try_fn *try_plan;
 	struct blank_lun *lun;
 	size_t lun_count;
 	bool has_ended;		/* the input has, so every answer is "" */
@@ -76,28 +80,90 @@ static const char *key_of(const char *key, const char *label)
 	return label ? text_printf("%s %s", key, label) : key;
 }
 
-static void nodes_ask(struct interview *in, const char *site)
+/* The numbers of lines mean nothing to someone who answers questions. */
+static void problems_print(const char *problems)
 {
-	unsigned int before = in->nodes.node_count;
-	const char *names, *wrong;
-
-	do {
-		names = ask(in, site ? text_printf("Nodes in site %s", site) : "Nodes", NULL);
-		wrong = NULL;
-		in->nodes.node_count = before;
-		TEXT_EACH_WORD(name, names, SEPARATORS) {
-			if (!plan_is_host_name(name) || in->nodes.node_count == PLAN_NODES_MAX)
-				wrong = name;
-			else
-				in->nodes.node[in->nodes.node_count++].name = name;
-		}
-		if (wrong)
-			printf("\"%s\" cannot be a node.\n", wrong);
-	} while (wrong);
-	text_add(&in->text, "%s: %s\n", key_of("nodes", site), names);
+	TEXT_EACH_LINE(line, problems)
+		printf("%s\n", text_starts(line, "line ") && strstr(line, ": ") ?
+		       strstr(line, ": ") + 2 : line);
 }
 
-static void luns_ask(struct interview *in, const char *question, const char *key)
+/* Adds the line to the plan, or says what is wrong with it. */
+static bool line_take(struct interview *in, const char *key, const char *value)
+{
+	const char *text = text_printf("%s%s: %s\n", in->text, key, value);
+	struct cm_errmsg err;
+	struct plan plan;
+
+	if (in->has_ended)
+		return true;
+	if (plan_parse_lines(text, strlen(text), &plan, &err)) {
+		problems_print(err.text);
+		return false;
+	}
+	in->text = text;
+	in->plan = plan;
+	return true;
+}
+
+/* With a @preset of "", the line can be left out. */
+static void line_ask(struct interview *in, const char *key, const char *question,
+		     const char *preset)
+{
+	const char *answer;
+
+	do
+		answer = ask(in, question, preset);
+	while (*answer && !line_take(in, key, answer));
+}
+
+static const char *rule_problem(struct interview *in, plan_check_fn *check)
+{
+	struct cm_errmsg err;
+
+	return check(&in->plan, &err) ? text_printf("%s\n", err.text) : NULL;
+}
+
+/* ---- the parts: each asks its questions, and returns the problems of the answers together ---- */
+
+static const char *nodes_ask(struct interview *in)
+{
+	const char *problems;
+
+	in->sites = ask(in, "Names of the sites, if there are two", "");
+	TEXT_EACH_WORD(site, in->sites, SEPARATORS)
+		if (!plan_is_site_name(site))
+			return text_printf("\"%s\" cannot be the name of a site\n", site);
+	if (!*in->sites)
+		line_ask(in, "nodes", "Nodes", NULL);
+	TEXT_EACH_WORD(site, in->sites, SEPARATORS)
+		line_ask(in, key_of("nodes", site), text_printf("Nodes in site %s", site), NULL);
+	if (in->plan.node_count % 2 == 0)
+		line_ask(in, "quorum-device", *in->sites ? "Quorum device in a third location" :
+			 "Host for a quorum device, if any", *in->sites ? NULL : "");
+	survey_free(&in->survey);
+	problems = in->has_ended ? "" :
+		   rule_problem(in, plan_check_nodes) ?: survey_take(&in->plan, &in->survey);
+	if (problems)
+		return problems;
+	in->lun_count = luns_blank(&in->survey, in->plan.node_count, &in->lun);
+	printf("\n%s\n", luns_table(in->lun, in->lun_count));
+	return NULL;
+}
+
+static const struct blank_lun *lun_listed(const struct interview *in, const char *word)
+{
+	char *end;
+	unsigned long nr = strtoul(word, &end, 10);
+
+	for (size_t i = 0; i < in->lun_count; i++)
+		if (*end ? !strcmp(word, in->lun[i].path) : nr == i + 1)
+			return &in->lun[i];
+	return NULL;
+}
+
+/* Returns their paths as words. */
+static const char *paths_ask(struct interview *in, const char *question)
 {
 	const char *paths, *wrong;
 
@@ -105,94 +171,148 @@ static void luns_ask(struct interview *in, const char *question, const char *key
 		paths = "";
 		wrong = NULL;
 		TEXT_EACH_WORD(word, ask(in, question, NULL), SEPARATORS) {
-			char *end;
-			unsigned long nr = strtoul(word, &end, 10);
+			const struct blank_lun *lun = lun_listed(in, word);
 
-			if (!*end && nr && nr <= in->lun_count)
-				word = in->lun[nr - 1].path;
-			if (*word != '/' || strstr(in->text, text_printf(" %s ", word)) ||
-			    strstr(in->text, text_printf(" %s\n", word)))
+			if (!lun && (*word != '/' || !lun_named(in->survey.node[0], word)))
 				wrong = word;
-			text_join(&paths, " ", word);
+			text_join(&paths, " ", lun ? lun->path : word);
 		}
 		if (wrong)
-			printf("%s is not in the list, or is taken.\n", wrong);
+			printf("%s is not in the list.\n", wrong);
 	} while (wrong);
-	text_add(&in->text, "%s: %s\n", key, paths);
+	return paths;
 }
 
-/* Returns false if Pacemaker fences, because it then also mounts the file systems. */
-static bool fencing_ask(struct interview *in, bool has_sites)
+static void paths_line_ask(struct interview *in, const char *key, const char *question)
 {
-	const char *agent = ask(in, "Fence agent, or heartbeat, or pacemaker",
-				has_sites ? "heartbeat" : "fence_ipmilan");
+	while (!line_take(in, key, paths_ask(in, question)))
+		continue;
+}
+
+/* Without sites, LUNs that do not name their arrays need a name from the administrator. */
+static const char *plain_luns_ask(struct interview *in)
+{
+	const char *paths = paths_ask(in, "Numbers of the LUNs for the VG, from two arrays");
+	bool needs_names = false, has_two = false;
+	const char *first = NULL;
+
+	TEXT_EACH_WORD(path, paths, " ") {
+		const struct blank_lun *lun = lun_listed(in, path);
+
+		needs_names |= !lun || !*lun->array;
+		first = first ?: lun ? lun->array : NULL;
+		has_two |= lun && !text_equal(lun->array, first);
+	}
+	if (!needs_names)
+		return !has_two ? "these LUNs are on one array, and a mirror needs two\n" :
+		       line_take(in, "luns", paths) ? NULL : "";
+	TEXT_EACH_WORD(path, paths, " ")
+		if (!line_take(in, key_of("luns", ask(in, text_printf(
+			"A name for the array of %s", path), NULL)), path))
+			return "";
+	return NULL;
+}
+
+static const char *luns_ask(struct interview *in)
+{
+	const char *problems = *in->sites ? NULL : plain_luns_ask(in);
+
+	TEXT_EACH_WORD(site, in->sites, SEPARATORS)
+		paths_line_ask(in, key_of("luns", site),
+			       text_printf("Numbers of the LUNs in site %s", site));
+	return problems ?: rule_problem(in, plan_check_luns);
+}
+
+static void agent_ask(struct interview *in, const char *agent)
+{
 	const char *arguments, *password;
 
-	if (!strcmp(agent, "heartbeat")) {
-		luns_ask(in, "Three small LUNs on three arrays for the heartbeat", "heartbeat");
-		return true;
-	}
-	if (!strcmp(agent, "pacemaker")) {
-		text_add(&in->text, "fence: pacemaker\n");
-		return false;
-	}
-	arguments = ask(in, "Its arguments for all nodes, without the password",
-			strcmp(agent, "fence_ipmilan") ? "" : "lanplus=1 username=admin");
-	password = ask_hidden(in, "Its password");
-	text_add(&in->text, "fence: %s %s%s%s\n", agent, arguments, *password ? " password=" : "",
-		 password);
-	EACH_OF(node, &in->nodes, node)
-		text_add(&in->text, "fence %s: %s\n", node->name, ask(in, text_printf(
-			 "Its arguments for %s, such as ip=ADDRESS", node->name), NULL));
-	return true;
+	do {
+		arguments = ask(in, "Its arguments for all nodes, without the password",
+				strcmp(agent, "fence_ipmilan") ? "" : "lanplus=1 username=admin");
+		password = ask_hidden(in, "Its password");
+	} while (!line_take(in, "fence", text_printf("%s %s%s%s", agent, arguments,
+						     *password ? " password=" : "", password)));
+	for (unsigned int i = 0; i < in->plan.node_count; i++)
+		line_ask(in, key_of("fence", in->plan.node[i].name), text_printf(
+			 "Its arguments for %s, such as ip=ADDRESS", in->plan.node[i].name), NULL);
 }
 
-static const char *luns_list(struct interview *in)
+static const char *fencing_try(struct interview *in)
 {
-	struct survey survey;
-	const char *problems = survey_take(&in->nodes, &survey);
+	struct layout *layout = text_alloc(sizeof(*layout));
+	struct steps steps;
 
-	if (!problems) {
-		in->lun_count = luns_blank(&survey, in->nodes.node_count, &in->lun);
-		printf("\n%s\n", luns_table(in->lun, in->lun_count));
-	}
-	survey_free(&survey);
-	return problems;
+	layout_begin(&in->plan, &in->survey, layout);
+	steps = steps_of_fence_checks(layout);
+	return layout->problems ?: apply_checks(&steps);
 }
 
-const char *interview_plan(const char **problems)
+static const char *fencing_ask(struct interview *in)
 {
-	struct interview in = { .text = "" };
-	const char *sites, *size;
-	bool mounts;
+	const char *agent = ask(in, "Fence agent, or heartbeat, or pacemaker",
+				*in->sites ? "heartbeat" : "fence_ipmilan");
+	const char *before = in->text;
 
-	text_add(&in.text, "cluster: %s\n", ask(&in, "Name of the cluster", NULL));
-	sites = ask(&in, "Names of the sites, if there are two", "");
-	if (!*sites)
-		nodes_ask(&in, NULL);
-	TEXT_EACH_WORD(site, sites, SEPARATORS)
-		nodes_ask(&in, site);
-	if (in.nodes.node_count % 2 == 0) {
-		const char *host = *sites ? ask(&in, "Quorum device in a third location", NULL) :
-					    ask(&in, "Host for a quorum device, if any", "");
+	if (!line_take(in, "fence", agent))
+		return "";
+	if (in->plan.fencing != FENCING_PACEMAKER)
+		in->text = before;
+	if (in->plan.fencing == FENCING_HEARTBEAT)
+		paths_line_ask(in, "heartbeat",
+			       "Three small LUNs on three arrays for the heartbeat");
+	else if (in->plan.fencing == FENCING_AGENT)
+		agent_ask(in, agent);
+	return in->has_ended ? NULL : rule_problem(in, plan_check_fencing) ?: fencing_try(in);
+}
 
-		if (*host)
-			text_add(&in.text, "quorum-device: %s\n", host);
+/* Pacemaker mounts the file systems of its cluster. */
+static void gfs2_ask(struct interview *in)
+{
+	const char *size;
+
+	while (in->plan.fencing != FENCING_PACEMAKER &&
+	       *(size = ask(in, "Size of a GFS2 file system, if any, such as 100G or all", "")))
+		if (line_take(in, "gfs2 data", text_printf("%s %s", size,
+					ask(in, "Its mount point", "/srv/data"))))
+			return;
+}
+
+/* The plan is complete now. What is still wrong may also be a matter of the nodes. */
+static const char *volumes_ask(struct interview *in)
+{
+	const char *problems;
+
+	line_ask(in, "vg", "Name of the VG", "vg");
+	gfs2_ask(in);
+	line_ask(in, "mail", "Address for mail about problems, if any", "");
+	problems = in->has_ended ? NULL : in->try_plan(in->text);
+	problems_print(problems);
+	return problems && strchr("yY", *ask(in, "Answer these questions again? [y/n]", NULL)) ?
+	       "" : NULL;
+}
+
+static void part_ask(struct interview *in, const char *(*part)(struct interview *in))
+{
+	const char *before = in->text, *problems;
+	struct plan plan = in->plan;
+
+	while (!in->has_ended && (problems = part(in)) && !in->has_ended) {
+		problems_print(problems);
+		in->text = before;
+		in->plan = plan;
 	}
-	*problems = in.has_ended ? NULL : luns_list(&in);
-	if (*problems)
-		return NULL;
-	if (!*sites)
-		luns_ask(&in, "Numbers of the LUNs for the VG, from two arrays", "luns");
-	TEXT_EACH_WORD(site, sites, SEPARATORS)
-		luns_ask(&in, text_printf("Numbers of the LUNs in site %s", site),
-			 key_of("luns", site));
-	mounts = fencing_ask(&in, *sites);
-	text_add(&in.text, "vg: %s\n", ask(&in, "Name of the VG", "vg"));
-	size = mounts ? ask(&in, "Size of a GFS2 file system, if any, such as 100G", "") : "";
-	if (*size)
-		text_add(&in.text, "gfs2 data: %s %s\n", size,
-			 ask(&in, "Its mount point", "/srv/data"));
-	*problems = in.has_ended ? "the input has ended\n" : NULL;
-	return *problems ? NULL : in.text;
+}
+
+const char *interview_plan(interview_try_fn *try_plan)
+{
+	struct interview in = { .text = "", .try_plan = try_plan };
+
+	line_ask(&in, "cluster", "Name of the cluster", NULL);
+	part_ask(&in, nodes_ask);
+	part_ask(&in, luns_ask);
+	part_ask(&in, fencing_ask);
+	part_ask(&in, volumes_ask);
+	survey_free(&in.survey);
+	return in.has_ended ? NULL : in.text;
 }

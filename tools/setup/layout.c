@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "lib/daemon/o2cb_conf.h"
+#include "tools/setup/settings.h"
 
 #define O2CB_PORT 7777U
 
@@ -25,6 +26,20 @@ void layout_warn(struct layout *layout, const char *fmt, ...)
 	va_start(args, fmt);
 	text_add(&layout->warnings, "%s\n", text_vprintf(fmt, args));
 	va_end(args);
+}
+
+void layout_differ(struct layout *layout, const char *fmt, ...)
+{
+	va_list args;
+
+	va_start(args, fmt);
+	text_add(&layout->differences, "%s\n", text_vprintf(fmt, args));
+	va_end(args);
+}
+
+uint64_t layout_lv_mib(const struct layout *layout, const char *name)
+{
+	return doc_number(doc_get(layout->vg, "lv_mib"), name);
 }
 
 const char *layout_lv_tags(const struct layout *layout, const char *name)
@@ -73,6 +88,10 @@ static void node_address_find(struct layout *layout, struct layout_node *node)
 	else if (first->address && !strchr(first->address, ':') != !strchr(node->address, ':'))
 		layout_refuse(layout, "%s has %s and %s has %s: use either IPv4 or IPv6",
 			      first->name, first->address, node->name, node->address);
+	else if (node->plan->link && (!facts_have(node->facts, "addresses", node->plan->link) ||
+				      !strcmp(node->plan->link, node->address)))
+		layout_refuse(layout, "%s: %s is not another of its addresses than %s", node->name,
+			      node->plan->link, node->address);
 }
 
 static void quorum_address_find(struct layout *layout)
@@ -142,96 +161,48 @@ static void reference_choose(struct layout *layout)
 	}
 }
 
-static bool is_named(const struct layout_node *node, const char *name)
+bool layout_node_is_named(const struct layout_node *node, const char *name)
 {
 	return !strcasecmp(name, node->name) || facts_have(node->facts, "addresses", name) ||
 	       !strcasecmp(text_part(name, strcspn(name, ".")), node->hostname);
 }
 
-static void listed_node_match(struct layout *layout, const struct corosync_node *listed)
+/* ---- secrets ---- */
+
+/* @words with the secrets from dlm.conf in place of asterisks. @owner is NULL for all nodes. */
+static const char *secrets_restore(struct layout *layout, const char *words,
+				   const struct layout_node *owner)
 {
-	EACH_OF(node, layout, node) {
-		if (node->id || !(is_named(node, listed->name) || is_named(node, listed->address)))
+	const char *restored = "";
+
+	TEXT_EACH_WORD(word, words, " ") {
+		const char *key = text_part(word, strcspn(word, "=")), *secret = NULL;
+
+		if (strcmp(word + strlen(key), "=" PLAN_HIDDEN) != 0) {
+			text_join(&restored, " ", word);
 			continue;
-		node->id = listed->id;
-		if (!listed->id)
-			layout_refuse(layout, "%s has no nodeid in " COROSYNC_CONF, node->name);
-		if (!facts_have(node->facts, "addresses", listed->address))
-			return;
-		if (node->plan->address && !text_equal(node->address, listed->address))
-			layout_refuse(layout, "%s has the address %s in the cluster; setup changes "
-				      "that only while corosync is stopped and there is no VG",
-				      node->name, listed->address);
-		node->address = listed->address;
-		return;
-	}
-	layout_refuse(layout, "the plan lacks %s, which is in the cluster; to remove a node, see "
-		      "cmirror(7)", *listed->name ? listed->name : listed->address);
-}
-
-static void reference_compare(struct layout *layout)
-{
-	const struct corosync_conf *conf = &layout->corosync;
-	const struct plan *plan = layout->plan;
-
-	EACH_OF(listed, conf, node)
-		listed_node_match(layout, listed);
-	if (plan->fencing == FENCING_PACEMAKER)
-		return;
-	if (!conf->quorum_host != !plan->quorum_device.name)
-		layout_refuse(layout, "the cluster has %s quorum device, unlike the plan: setup "
-			      "cannot change that", conf->quorum_host ? "a" : "no");
-	if (plan->token_s && conf->token_ms != layout->timeouts.token_ms)
-		layout_refuse(layout, "the cluster has another token timeout, which setup cannot "
-			      "change: remove \"token:\" from the plan");
-}
-
-/* The members lack the votes of the new nodes until those have started. */
-static void growth_check(struct layout *layout, unsigned int old_count)
-{
-	unsigned int device = layout->corosync.quorum_host != NULL;
-	uint64_t votes = doc_number(layout->reference->facts, "members") + device;
-
-	if (old_count == layout->node_count)
-		return;
-	if (layout->corosync.has_more_links)
-		layout_refuse(layout, "the cluster has several links: add the new node to "
-			      COROSYNC_CONF " yourself, and repeat this command");
-	else if (layout->reference->is_member && 2 * votes <= layout->node_count + device)
-		layout_refuse(layout, "the running nodes would lose quorum among %u nodes: start "
-			      "the stopped ones, or add fewer at a time", layout->node_count);
-}
-
-static void corosync_derive(struct layout *layout)
-{
-	struct corosync_conf *conf = &layout->corosync;
-	unsigned int last_id = 0, old_count;
-
-	*conf = (struct corosync_conf){
-		.cluster = layout->plan->cluster, .token_ms = layout->timeouts.token_ms,
-		.quorum_host = layout->quorum_address,
-		.quorum_sync_ms = layout->timeouts.quorum_sync_ms };
-	if (layout->reference) {
-		corosync_conf_read(facts_file(layout->reference->facts, COROSYNC_CONF), conf);
-		reference_compare(layout);
-	}
-	if (layout->problems)
-		return;
-	old_count = conf->node_count;
-	EACH_OF(listed, conf, node)
-		last_id = MAX(last_id, listed->id);
-	EACH_OF(node, layout, node) {
-		if (!node->id) {
-			node->id = ++last_id;
-			conf->node[conf->node_count++] =
-				(struct corosync_node){ node->id, node->hostname, node->address };
 		}
-		if (!conf->tie_breaker && node->plan->site &&
-		    text_equal(node->plan->site, layout->plan->preferred))
-			conf->tie_breaker = node->id;
+		/* Only the nodes of a cluster that exists are sure to keep their IDs. */
+		EACH_OF(node, layout, node)
+			if (!secret && (!owner || node == layout->reference))
+				secret = setting_fence_argument(facts_file(node->facts, DLM_CONF),
+								owner ? owner->id : 0, key);
+		if (!secret)
+			layout_refuse(layout, "no node has the secret for %s=%s%s: write it in "
+				      "place of the asterisks", key, owner ? " of " : "",
+				      owner ? owner->name : "");
+		text_join(&restored, " ", text_printf("%s=%s", key, secret ?: ""));
 	}
-	if (layout->reference)
-		growth_check(layout, old_count);
+	return restored;
+}
+
+static void fence_args_derive(struct layout *layout)
+{
+	layout->agent_args = secrets_restore(layout, layout->plan->agent_args, NULL);
+	EACH_OF(node, layout, node) {
+		node->own_fence_args = secrets_restore(layout, node->plan->fence_args, node);
+		node->fence_args = text_printf("%s %s", layout->agent_args, node->own_fence_args);
+	}
 }
 
 /* ---- heartbeat ---- */
@@ -252,11 +223,12 @@ static int cluster_conf_read(const struct layout_node *node, struct o2cb_conf *c
 static bool cluster_conf_lists(const struct o2cb_conf *conf, const struct layout_node *node)
 {
 	for (uint32_t nr = 0; nr < HB_NODES; nr++)
-		if (conf->nodes & hb_bit(nr) && is_named(node, conf->node[nr].name))
+		if (conf->nodes & hb_bit(nr) && layout_node_is_named(node, conf->node[nr].name))
 			return true;
 	return false;
 }
 
+/* A node that has left keeps its entry, because a running cmirror-dlmd cannot forget one. */
 const char *layout_cluster_conf(const struct layout *layout, struct cm_errmsg *err)
 {
 	struct o2cb_conf conf = { .nodes = 0 };
@@ -294,21 +266,34 @@ const char *layout_cluster_conf(const struct layout *layout, struct cm_errmsg *e
 			   layout->plan->cluster, __builtin_popcount(conf.nodes));
 }
 
-void layout_make(const struct plan *plan, const struct survey *survey, struct layout *layout)
+static void nodes_list(const struct plan *plan, const struct survey *survey, struct layout *layout)
 {
-	struct cm_errmsg err;
-
 	*layout = (struct layout){ .plan = plan, .survey = survey, .node_count = plan->node_count };
 	for (unsigned int i = 0; i < plan->node_count; i++)
 		layout->node[i] = (struct layout_node){
 			.plan = &plan->node[i], .name = plan->node[i].name,
 			.facts = survey->node[i] };
+}
+
+void layout_begin(const struct plan *plan, const struct survey *survey, struct layout *layout)
+{
+	nodes_list(plan, survey, layout);
+	fence_args_derive(layout);
+}
+
+void layout_make(const struct plan *plan, const struct survey *survey, struct layout *layout)
+{
+	struct cm_errmsg err;
+
+	nodes_list(plan, survey, layout);
 	layout->timeouts = timeouts_derive(plan, layout_command_timeout_s(layout));
 	reference_choose(layout);
 	EACH_OF(node, layout, node)
 		node_address_find(layout, node);
 	quorum_address_find(layout);
-	corosync_derive(layout);
+	layout_corosync_derive(layout);
+	if (!layout->problems)
+		fence_args_derive(layout);
 	layout_requirements_check(layout);
 	if (!layout->problems && plan->fencing == FENCING_HEARTBEAT &&
 	    !layout_cluster_conf(layout, &err))

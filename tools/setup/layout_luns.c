@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* layout_luns.c - the plan's LUNs on each node: whether setup may take them, and their space. */
+/* layout_luns.c - the plan's LUNs on each node: whether setup may take them, or they are away. */
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
@@ -9,7 +9,6 @@
 #include "tools/setup/luns.h"
 #include "tools/setup/settings.h"
 
-#define EXTENT_MIB	4U
 #define PV_RESERVE_MIB	8U	/* metadata, and rounding to extents */
 
 static void vg_find(struct layout *layout)
@@ -23,7 +22,8 @@ static void vg_find(struct layout *layout)
 		if (!vg)
 			continue;
 		/* Another cluster can have the same names, but then no node is configured. */
-		if (!owner || strcmp(owner + 1, plan->cluster) || !layout->reference) {
+		if (!owner || strcmp(owner + 1, plan->cluster) ||
+		    (!layout->reference && !facts_have(vg, "tags", VG_TAG_TAKEN_DOWN))) {
 			layout_refuse(layout, "%s sees a VG %s that is not this cluster's: choose "
 				      "another name with \"vg: NAME\"", node->name, plan->vg);
 			return;
@@ -41,11 +41,33 @@ static const char *ambiguity_cure(const struct layout *layout, const json_t *lun
 		      "check the mapping of the LUNs";
 }
 
-/* Returns whether every node has it. */
+static bool is_away(const json_t *device)
+{
+	return !device || doc_is(device, "content", "unreadable");
+}
+
+static bool is_in_use(const json_t *device)
+{
+	return text_has_word("pv region", doc_text(device, "content"));
+}
+
+/* The plan has the first node's names. Another node stands in for a LUN that is away there. */
+static const json_t *lun_find(const struct layout *layout, const char *path)
+{
+	EACH_OF(node, layout, node) {
+		const json_t *device = lun_named(node->facts, path);
+
+		if (node == layout->node ? !is_away(device) : is_in_use(device))
+			return device;
+	}
+	return NULL;
+}
+
+/* Returns whether every node has it, apart from members that have lost it. */
 static bool twins_find(struct layout *layout, struct layout_lun *lun)
 {
 	const char *path = lun->plan->path, *first = layout->node[0].name;
-	const json_t *own = lun_named(layout->node[0].facts, path);
+	const json_t *own = lun->seen ?: lun_named(layout->node[0].facts, path);
 	const char *before = layout->problems;
 
 	if (!own)
@@ -62,6 +84,11 @@ static bool twins_find(struct layout *layout, struct layout_lun *lun)
 		unsigned int count;
 
 		lun->on[i] = lun_twin(node->facts, own, path, &count);
+		if (node->is_member && is_in_use(own) && is_away(lun->on[i]) && is_away(named)) {
+			layout_warn(layout, "%s is away on %s", path, node->name);
+			lun->on[i] = NULL;
+			continue;
+		}
 		if (count > 1)
 			layout_refuse(layout, "%s has %u paths to %s, but no multipath map",
 				      node->name, count, path);
@@ -73,6 +100,7 @@ static bool twins_find(struct layout *layout, struct layout_lun *lun)
 			layout_refuse(layout, "%s does not see the LUN that is %s on %s",
 				      node->name, path, first);
 	}
+	lun->seen = own;
 	return layout->problems == before;
 }
 
@@ -107,22 +135,25 @@ static const char *content_problem(const struct layout *layout, const struct lay
 	if (text_has_word("read-only unreadable", content))
 		return text_printf("is %s", content);
 	return !strcmp(content, "used") ? "has partitions or is in use" :
-	       "holds data; if nothing needs it, erase it with blkdiscard --zeroout";
+	       text_printf("holds data; if nothing needs it, run %s", lun_erase_command(device));
 }
 
 static void content_check(struct layout *layout, struct layout_lun *lun)
 {
 	const char *path = lun->plan->path;
 
-	lun->is_new = !text_has_word("pv region", doc_text(lun->on[0], "content"));
+	lun->is_new = !is_in_use(lun->seen);
 	for (const struct layout_lun *other = layout->lun; other < lun; other++)
-		if (other->on[0] == lun->on[0])
+		if (other->seen == lun->seen)
 			layout_refuse(layout, "line %u: %s is the same LUN as %s", lun->plan->line,
 				      path, other->plan->path);
 	for (unsigned int i = 0; i < layout->node_count; i++) {
 		const struct layout_node *node = &layout->node[i];
-		const char *problem = content_problem(layout, lun, lun->on[i]);
+		const char *problem;
 
+		if (!lun->on[i])
+			continue;
+		problem = content_problem(layout, lun, lun->on[i]);
 		if (!lun->plan->is_heartbeat && doc_flag(lun->on[i], "is_filtered")) {
 			if (!doc_flag(node->facts, "has_devices_file")) {
 				layout_refuse(layout, "%s: a filter in lvm.conf rejects %s",
@@ -133,8 +164,7 @@ static void content_check(struct layout *layout, struct layout_lun *lun)
 			if (!lun->is_new && doc_is(lun->on[i], "content", "data"))
 				continue;
 		}
-		if (!problem && lun->is_new == text_has_word("pv region",
-							     doc_text(lun->on[i], "content")))
+		if (!problem && lun->is_new == is_in_use(lun->on[i]))
 			problem = text_printf("has other contents than on %s",
 					      layout->node[0].name);
 		if (problem) {
@@ -143,9 +173,9 @@ static void content_check(struct layout *layout, struct layout_lun *lun)
 			return;
 		}
 	}
-	if (doc_number(lun->on[0], "size_mib") < (lun->plan->is_heartbeat ? 1 : 2 * PV_RESERVE_MIB))
+	if (doc_number(lun->seen, "size_mib") < (lun->plan->is_heartbeat ? 1 : 2 * PV_RESERVE_MIB))
 		layout_refuse(layout, "line %u: %s is too small", lun->plan->line, path);
-	if (lun->is_new && !doc_get(lun->on[0], "wwid"))
+	if (lun->is_new && !doc_get(lun->seen, "wwid"))
 		layout_warn(layout, "%s has no WWID: make sure that it is the same disk on all "
 			    "nodes", path);
 }
@@ -159,8 +189,10 @@ static void regions_check(struct layout *layout, const struct array_member *arra
 		if (!lun->plan->is_heartbeat)
 			continue;
 		total++;
+		if (!lun->seen)
+			continue;
 		first = first ?: lun;
-		if (!doc_is(lun->on[0], "detail", doc_text(first->on[0], "detail")))
+		if (!doc_is(lun->seen, "detail", doc_text(first->seen, "detail")))
 			layout_refuse(layout, "%s and %s are not regions of one set: to replace "
 				      "one, see cmirror-dlmd(8)", first->plan->path,
 				      lun->plan->path);
@@ -181,22 +213,46 @@ static void regions_check(struct layout *layout, const struct array_member *arra
 	}
 }
 
-static uint64_t needed_mib(const struct layout *layout)
+/* The legs of a mirror could otherwise share an array, and health could not tell. */
+static void arrays_check(struct layout *layout, const struct array_member *array)
 {
-	uint64_t mib = 0;
+	const char *names = NULL;
 
-	/* Each leg has a copy of the log beside it. */
-	EACH_OF(fs, layout->plan, file_system)
-		if (!layout_lv_tags(layout, fs->name))
-			mib += roundup(fs->size_mib, EXTENT_MIB) + EXTENT_MIB;
-	return mib;
+	EACH_OF(lun, layout, lun)
+		if (lun->is_new && !lun->plan->is_heartbeat && !lun->plan->domain &&
+		    array[lun - layout->lun].basis == ARRAY_UNKNOWN)
+			text_join(&names, ", ", lun->plan->path);
+	if (names && layout->plan->mirrors)
+		layout_refuse(layout, "setup cannot tell the array of %s: give the LUNs of each "
+			      "array a line \"luns NAME: DEVICE...\"", names);
 }
 
-/* A domain can hold at most one leg. */
+/* LVM would refuse the VG, but only after the cluster has been started. */
+static void sector_sizes_check(struct layout *layout)
+{
+	if (doc_flag(layout->node->facts, "mixes_sector_sizes"))
+		return;
+	EACH_OF(lun, layout, lun)
+		EACH_OF(other, layout, lun) {
+			uint64_t own = doc_number(lun->seen, "sector_bytes");
+			uint64_t others = doc_number(other->seen, "sector_bytes");
+
+			if (!lun->is_new || lun->plan->is_heartbeat || other->plan->is_heartbeat ||
+			    !other->seen || own == others)
+				continue;
+			layout_refuse(layout, "%s has sectors of %" PRIu64 " bytes, and %s of "
+				      "%" PRIu64 ": make them equal on the arrays, or set "
+				      "allow_mixed_block_sizes = 1 in lvm.conf", lun->plan->path,
+				      own, other->plan->path, others);
+			return;
+		}
+}
+
 static void space_check(struct layout *layout, const struct array_member *array)
 {
-	uint64_t free_mib[PLAN_LUNS_MAX] = { 0 }, needed = needed_mib(layout), usable = 0;
-	unsigned int legs = layout->plan->mirrors + 1, domains = 0;
+	unsigned int legs = layout->plan->mirrors + 1, count = 0, domain_of[PLAN_LUNS_MAX];
+	uint64_t domain_mib[PLAN_LUNS_MAX] = { 0 };
+	bool is_complete = true;
 
 	EACH_OF(lun, layout, lun) {
 		const struct layout_lun *first = layout->lun;
@@ -207,35 +263,71 @@ static void space_check(struct layout *layout, const struct array_member *array)
 		       (lun->plan->domain ? !text_equal(first->plan->domain, lun->plan->domain) :
 			array[first - layout->lun].first != array[lun - layout->lun].first))
 			first++;
-		domains += first == lun;
-		free_mib[first - layout->lun] += !lun->is_new ? doc_number(lun->on[0], "free_mib") :
-			doc_number(lun->on[0], "size_mib") - PV_RESERVE_MIB;
+		if (first == lun)
+			domain_of[first - layout->lun] = count++;
+		domain_mib[domain_of[first - layout->lun]] += !lun->is_new ?
+			doc_number(lun->seen, "free_mib") :
+			doc_number(lun->seen, "size_mib") - PV_RESERVE_MIB;
+		is_complete &= lun->seen != NULL;
 	}
-	for (unsigned int i = 0; i < layout->lun_count; i++)
-		usable += MIN(free_mib[i], needed);
-	if (domains < legs && !layout->vg)
+	if (count < legs && !layout->vg)
 		layout_refuse(layout, "the LUNs are on %u array(s), too few for %u legs; if they "
 			      "cannot fail together, give each a line \"luns NAME: DEVICE\"",
-			      domains, legs);
-	else if (usable < legs * needed)
-		layout_refuse(layout, "the file systems need %" PRIu64 " MiB on each of %u arrays, "
-			      "and the LUNs have less", needed, legs);
+			      count, legs);
+	else
+		layout_file_systems_size(layout, is_complete ? domain_mib : NULL, count);
 }
 
-static void mount_points_check(struct layout *layout, const struct plan_file_system *fs)
+/* Returns how many PVs of the VG no node can read. */
+static uint64_t missing_count(const struct layout *layout)
 {
-	const char *own = text_printf("/dev/%s/%s", layout->plan->vg, fs->name);
+	uint64_t count = doc_number(layout->vg, "missing_pvs");
 
-	EACH_OF(node, layout, node) {
-		const char *device = setting_fstab_device(facts_file(node->facts, FSTAB),
-							  fs->mount_point);
-		const char *type = doc_text(doc_get(node->facts, "mounts"), fs->mount_point);
+	EACH_OF(node, layout, node)
+		if (doc_get(node->facts, "vg"))
+			count = MIN(count, doc_number(doc_get(node->facts, "vg"), "missing_pvs"));
+	return count;
+}
 
-		if (layout_lv_tags(layout, fs->name) ? *type && strcmp(type, "gfs2") :
-						       *type || (device && strcmp(device, own)))
-			layout_refuse(layout, "line %u: %s has another file system at %s", fs->line,
-				      node->name, fs->mount_point);
+/* A LUN that no node can read is a mistake in the plan, unless the cluster misses as many. */
+static bool away_take(struct layout *layout, const struct layout_lun *lun)
+{
+	const struct layout_node *reference = layout->reference;
+	uint64_t planned = 0, away = 0;
+
+	EACH_OF(other, layout->plan, lun) {
+		if (other->is_heartbeat != lun->plan->is_heartbeat)
+			continue;
+		planned++;
+		away += !lun_find(layout, other->path);
 	}
+	if (lun->plan->is_heartbeat ? !reference || 2 * away > planned ||
+	    !facts_have(reference->facts, "running", "cmirror-dlmd") : away > missing_count(layout))
+		return false;
+	layout_warn(layout, "%s is away: repeat this command when it is back", lun->plan->path);
+	return true;
+}
+
+static void other_pvs_check(struct layout *layout)
+{
+	const struct layout_node *node = layout->reference ?: layout->node;
+	uint64_t away = 0;
+
+	DOC_EACH_MEMBER(name, doc_get(doc_get(node->facts, "vg"), "pvs")) {
+		bool is_planned = false;
+
+		EACH_OF(lun, layout, lun)
+			is_planned |= facts_have(lun->on[node - layout->node], "names",
+						 doc_string(name));
+		if (!is_planned)
+			layout_differ(layout, "the VG has the PV %s, which the plan lacks: add it, "
+				      "or remove it with pvmove and vgreduce", doc_string(name));
+	}
+	EACH_OF(lun, layout, lun)
+		away += !lun->seen && !lun->plan->is_heartbeat;
+	if (away < missing_count(layout))
+		layout_differ(layout, "the VG misses a PV that the plan lacks: bring it back, or "
+			      "see cmirrorctl replace");
 }
 
 void layout_luns_find(struct layout *layout)
@@ -251,16 +343,18 @@ void layout_luns_find(struct layout *layout)
 	EACH_OF(planned, layout->plan, lun) {
 		struct layout_lun *lun = &layout->lun[layout->lun_count];
 
-		lun->plan = planned;
-		if (twins_find(layout, lun))
+		*lun = (struct layout_lun){ planned, .seen = lun_find(layout, planned->path) };
+		if ((lun->seen || !away_take(layout, lun)) && twins_find(layout, lun))
 			content_check(layout, lun);
-		array[layout->lun_count++].ids = doc_text(lun->on[0], "ids");
+		array[layout->lun_count++].ids = doc_text(lun->seen, "ids");
 	}
-	EACH_OF(fs, layout->plan, file_system)
-		mount_points_check(layout, fs);
+	layout_mount_points_check(layout);
 	if (layout->problems != before)
 		return;
 	arrays_group(array, layout->lun_count);
+	arrays_check(layout, array);
+	sector_sizes_check(layout);
 	regions_check(layout, array);
 	space_check(layout, array);
+	other_pvs_check(layout);
 }

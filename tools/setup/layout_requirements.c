@@ -20,15 +20,19 @@ static void program_need(struct layout *layout, const char *program, const char 
 			      package);
 }
 
+bool layout_node_wants_module(const struct layout_node *node)
+{
+	return !text_equal(setting_get(facts_file(node->facts, CM_CONF_FILE), "client"),
+			   "connector");
+}
+
 static void clients_check(struct layout *layout)
 {
 	bool has_sites = plan_site_count(layout->plan);
 	const char *lacking = NULL, *declining = NULL;
 
 	EACH_OF(node, layout, node) {
-		const char *client = setting_get(facts_file(node->facts, CM_CONF_FILE), "client");
-
-		if (client && !strcmp(client, "connector"))
+		if (!layout_node_wants_module(node))
 			text_join(&declining, ", ", node->name);
 		else if (!doc_flag(node->facts, "has_module"))
 			text_join(&lacking, ", ", node->name);
@@ -66,6 +70,9 @@ static void software_check(struct layout *layout)
 			      plan->quorum_device.name);
 	if (plan->file_system_count)
 		program_need(layout, "mkfs.gfs2", "gfs2-utils");
+	if (plan->mail && !setting_get(facts_file(layout->node->facts, CM_CONF_FILE),
+				       "notify_sendmail"))
+		program_need(layout, "sendmail", "msmtp-mta or postfix");
 	clients_check(layout);
 }
 
@@ -169,6 +176,12 @@ static void heartbeat_check(struct layout *layout)
 			layout_refuse(layout, "%s has no %s, which heartbeat needs: load its "
 				      "driver with modprobe; see cmirror-dlmd(8)", node->name,
 				      layout->plan->watchdog ?: "watchdog");
+		if (layout->plan->watchdog && facts_have(node->facts, "running", "cmirror-dlmd") &&
+		    !text_has_word(setting_get(facts_file(node->facts, DLMD_DEFAULTS), "OPTIONS"),
+				   layout->plan->watchdog))
+			layout_differ(layout, "%s runs with another watchdog than %s: change "
+				      "OPTIONS in " DLMD_DEFAULTS ", and reboot it", node->name,
+				      layout->plan->watchdog);
 		if (doc_is(watchdog, "module", "softdog"))
 			text_join(&with_softdog, ", ", node->name);
 	}
@@ -181,9 +194,9 @@ static void heartbeat_check(struct layout *layout)
 			      "O2CB_HEARTBEAT_THRESHOLD") ?: "31";
 	if (strtoul(running, NULL, 10) < layout->timeouts.heartbeat_threshold &&
 	    layout->plan->failover_s)
-		layout_warn(layout, "O2CB_HEARTBEAT_THRESHOLD stays at %s, although this plan "
-			    "needs %u; see cmirror-dlmd(8)", running,
-			    layout->timeouts.heartbeat_threshold);
+		layout_differ(layout, "O2CB_HEARTBEAT_THRESHOLD stays at %s, although this plan "
+			      "needs %u; see cmirror-dlmd(8)", running,
+			      layout->timeouts.heartbeat_threshold);
 	layout->timeouts.heartbeat_threshold = (unsigned int)strtoul(running, NULL, 10);
 }
 

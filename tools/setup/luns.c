@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/setup/luns.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "lib/device/array_id.h"
+#include "lib/store/blank.h"
 #include "tools/common/ctl_screen.h"
 
 const json_t *lun_named(const json_t *facts, const char *path)
@@ -56,6 +58,18 @@ const char *lun_common_name(const struct survey *survey, size_t node_count, cons
 		    is_common(survey, node_count, lun, doc_string(name)))
 			return doc_string(name);
 	return NULL;
+}
+
+/* The end comes first, so that an interruption leaves the LUN recognizable. */
+const char *lun_erase_command(const json_t *lun)
+{
+	const char *device = text_quote(doc_text(lun, "device"));
+	uint64_t size_mib = doc_number(lun, "size_mib"), end_mib = BLANK_END_BYTES >> 20;
+
+	if (size_mib <= 2 * end_mib)
+		return text_printf("blkdiscard -z %s", device);
+	return text_printf("blkdiscard -z -o %" PRIu64 "M %s && blkdiscard -z -l %" PRIu64 "M %s",
+			   size_mib - end_mib, device, end_mib, device);
 }
 
 static bool is_blank_everywhere(const struct survey *survey, size_t node_count, const json_t *lun,

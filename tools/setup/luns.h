@@ -16,6 +16,9 @@ const json_t *lun_twin(const json_t *facts, const json_t *lun, const char *path,
 /* A name that means @lun on all nodes, or NULL. */
 const char *lun_common_name(const struct survey *survey, size_t node_count, const json_t *lun);
 
+/* The command that makes @lun blank. It writes only both ends, so a thin array allocates little. */
+const char *lun_erase_command(const json_t *lun);
+
 struct blank_lun {
 	const char *path, *array;	/* the latter is "" if the LUN names none */
 	uint64_t size_mib;

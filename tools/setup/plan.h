@@ -16,6 +16,8 @@
 #define PLAN_LUNS_MAX		128U
 #define PLAN_FILE_SYSTEMS_MAX	16U
 #define PLAN_BYTES_MAX		65536U
+#define GFS2_MIB_PER_NODE	32U	/* a small journal, and room for files */
+#define PLAN_HIDDEN		"********"	/* in place of a secret that the nodes have */
 
 /* Over plan->node, plan->lun or plan->file_system, or over such an array of another struct. */
 #define EACH_OF(item, owner, array) \
@@ -26,6 +28,7 @@
 struct plan_host {
 	const char *name;	/* for ssh */
 	const char *address;	/* on the cluster network */
+	const char *link;	/* its address on a second one */
 	const char *site;
 	const char *fence_args;	/* words KEY=VALUE */
 	unsigned int line;
@@ -40,7 +43,7 @@ struct plan_lun {
 
 struct plan_file_system {
 	const char *name, *mount_point;
-	uint64_t size_mib;
+	uint64_t size_mib;	/* 0 for "all" */
 	unsigned int line;
 };
 
@@ -54,6 +57,7 @@ struct plan {
 	unsigned int node_count, lun_count, file_system_count;
 	enum plan_fencing fencing;
 	const char *agent, *agent_args, *watchdog;
+	const char *mail;		/* addresses, as in cmirror.conf */
 	const char *preferred;		/* by default the first site */
 	unsigned int mirrors;		/* by default 1 */
 	bool sets_mirrors;
@@ -67,17 +71,24 @@ struct plan {
  */
 int plan_parse(const char *text, size_t len, struct plan *plan,
 	       struct cm_errmsg *err) CM_MUST_CHECK;
-/* The rules that span several lines. plan_parse() calls this. */
-int plan_check(struct plan *plan, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same for a plan that is not complete yet, without the rules that span several lines. */
+int plan_parse_lines(const char *text, size_t len, struct plan *plan,
+		     struct cm_errmsg *err) CM_MUST_CHECK;
+/* Those rules, and their parts in the order in which it applies them. */
+typedef int plan_check_fn(struct plan *plan, struct cm_errmsg *err);
+plan_check_fn plan_check, plan_check_nodes, plan_check_luns, plan_check_fencing;
+/* A file that describes the same cluster, with PLAN_HIDDEN for each secret. */
+const char *plan_print(const struct plan *plan);
 /* Sets @err, and returns -EINVAL. @line may be 0. */
 int plan_refuse(struct cm_errmsg *err, unsigned int line, const char *fmt, ...) CM_PRINTF(3, 4);
 
 bool plan_is_host_name(const char *name);
+bool plan_is_site_name(const char *name);
 unsigned int plan_site_count(const struct plan *plan);
 bool plan_has_secret(const struct plan *plan);
 /* A file's @text with asterisks for the values of arguments such as password=. */
 const char *plan_hide_arguments(const char *text);
-/* An agent's output with asterisks for the plan's passwords, wherever they stand. */
-const char *plan_hide_secrets(const struct plan *plan, const char *text);
+/* An agent's output with asterisks for the passwords among its @arguments, wherever they stand. */
+const char *plan_hide_secrets(const char *arguments, const char *text);
 
 #endif

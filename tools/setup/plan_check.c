@@ -7,9 +7,6 @@
 #include "tools/setup/plan.h"
 #include "tools/support/redact.h"
 
-#define GFS2_MIB_PER_NODE	32U	/* a small journal, and room for files */
-#define HIDDEN			"********"
-
 int plan_refuse(struct cm_errmsg *err, unsigned int line, const char *fmt, ...)
 {
 	va_list args;
@@ -68,7 +65,7 @@ static unsigned int domain_count(const struct plan *plan)
 	return count;
 }
 
-static int nodes_check(const struct plan *plan, struct cm_errmsg *err)
+int plan_check_nodes(struct plan *plan, struct cm_errmsg *err)
 {
 	unsigned int votes = plan->node_count + (plan->quorum_device.name != NULL);
 
@@ -78,6 +75,10 @@ static int nodes_check(const struct plan *plan, struct cm_errmsg *err)
 	if (plan->quorum_device.name && plan->node_count % 2)
 		return plan_refuse(err, plan->quorum_device.line, "a quorum device needs an even "
 				   "number of nodes, and there are %u", plan->node_count);
+	EACH_OF(node, plan, node)
+		if (!node->link != !plan->node->link)
+			return plan_refuse(err, 0, "a second link needs all nodes: add \"link %s: "
+					   "IP\"", node->link ? plan->node->name : node->name);
 	if (!plan_site_count(plan))
 		return 0;
 	EACH_OF(node, plan, node)
@@ -96,7 +97,7 @@ static int nodes_check(const struct plan *plan, struct cm_errmsg *err)
 	return 0;
 }
 
-static int luns_check(struct plan *plan, struct cm_errmsg *err)
+int plan_check_luns(struct plan *plan, struct cm_errmsg *err)
 {
 	unsigned int domains = domain_count(plan), sites_with_luns = 0;
 	unsigned int places = domains ?: luns_in(plan, NULL);
@@ -145,7 +146,7 @@ static int agent_check(const struct plan *plan, struct cm_errmsg *err)
 	return 0;
 }
 
-static int fencing_check(const struct plan *plan, struct cm_errmsg *err)
+int plan_check_fencing(struct plan *plan, struct cm_errmsg *err)
 {
 	unsigned int regions = 0, line = plan->fencing_line;
 
@@ -183,10 +184,11 @@ int plan_check(struct plan *plan, struct cm_errmsg *err)
 	if (plan->file_system_count && !plan->mirrors)
 		return plan_refuse(err, plan->mirrors_line, "setup puts GFS2 only on mirrors");
 	EACH_OF(fs, plan, file_system)
-		if (fs->size_mib < least_mib)
+		if (fs->size_mib && fs->size_mib < least_mib)
 			return plan_refuse(err, fs->line, "GFS2 for %u nodes needs at least "
 					   "%" PRIu64 "M", plan->node_count, least_mib);
-	return nodes_check(plan, err) ?: luns_check(plan, err) ?: fencing_check(plan, err);
+	return plan_check_nodes(plan, err) ?: plan_check_luns(plan, err) ?:
+	       plan_check_fencing(plan, err);
 }
 
 /* ---- secrets ---- */
@@ -214,7 +216,7 @@ static const char *all_arguments(const struct plan *plan)
 bool plan_has_secret(const struct plan *plan)
 {
 	TEXT_EACH_WORD(word, all_arguments(plan), " ")
-		if (secret_of(word))
+		if (secret_of(word) && strcmp(secret_of(word), PLAN_HIDDEN) != 0)
 			return true;
 	return false;
 }
@@ -237,16 +239,16 @@ const char *plan_hide_arguments(const char *text)
 		const char *word = text_part(text, len), *secret = secret_of(word);
 
 		text_add(&result, "%.*s%s%.*s", (int)(secret ? (size_t)(secret - word) : len), word,
-			 secret ? HIDDEN : "", (int)gap, text + len);
+			 secret ? PLAN_HIDDEN : "", (int)gap, text + len);
 		text += len + gap;
 	}
 	return result;
 }
 
-const char *plan_hide_secrets(const struct plan *plan, const char *text)
+const char *plan_hide_secrets(const char *arguments, const char *text)
 {
-	TEXT_EACH_WORD(word, all_arguments(plan), " ")
+	TEXT_EACH_WORD(word, arguments, " \n")
 		if (secret_of(word))
-			text = replace_all(text, secret_of(word), HIDDEN);
+			text = replace_all(text, secret_of(word), PLAN_HIDDEN);
 	return text;
 }

@@ -12,6 +12,7 @@
 #define LIST_SEPARATORS	TEXT_BLANKS ",;[]\"'"
 #define GFS2_NAME_MAX	30U
 #define VG_NAME_MAX	60U	/* lvmlockd puts "lvm_" before it, in 64 bytes */
+#define FABRIC_AGENTS	"fence_brocade fence_cisco_mds fence_ifmib fence_sanbox2"
 
 struct parser {
 	struct plan *plan;
@@ -42,6 +43,11 @@ static bool is_address(const char *text)
 bool plan_is_host_name(const char *name)
 {
 	return is_name(name, "._-", 253) || is_address(name);
+}
+
+bool plan_is_site_name(const char *name)
+{
+	return is_name(name, "_-", CONF_TAG_MAX);
 }
 
 static int name_check(struct parser *p, const char *name, const char *what, size_t max)
@@ -198,6 +204,32 @@ static int address_take(struct parser *p)
 	return word_take(p, &host->address) ?: host_check(p, host->address);
 }
 
+static int link_take(struct parser *p)
+{
+	struct plan_host *node = host_find(p->plan, p->label);
+
+	if (!node || node == &p->plan->quorum_device)
+		return REFUSE(p, "%s is not a node: write \"link NODE: IP\"", p->label);
+	if (node->link)
+		return REFUSE(p, "%s already has a second link", node->name);
+	if (word_take(p, &node->link))
+		return -EINVAL;
+	return is_address(node->link) ? 0 : REFUSE(p, "\"%s\" is no IP address", node->link);
+}
+
+static int mail_take(struct parser *p)
+{
+	TEXT_EACH_WORD(address, p->value, LIST_SEPARATORS) {
+		const char *at = strchr(address, '@');
+
+		if (!is_name(address, "@._+-", 254) || (at && (!at[1] || strchr(at + 1, '@'))))
+			return REFUSE(p, "\"%s\" is no plain mail address, such as ops@example.com",
+				      address);
+		text_join(&p->plan->mail, ", ", address);
+	}
+	return 0;
+}
+
 static int paths_take(struct parser *p, bool is_heartbeat)
 {
 	struct plan *plan = p->plan;
@@ -266,11 +298,14 @@ static int fence_take(struct parser *p)
 	    (*agent != '/' && (!text_starts(agent, "fence_") || strchr(agent, '/'))))
 		return REFUSE(p, "fence takes an agent such as fence_ipmilan, an absolute path, "
 			      "heartbeat or pacemaker");
-	if (text_has_word("fence_dummy true", basename(agent)))
+	if (text_has_word("fence_dummy fence_heuristics_ping fence_kdump true", basename(agent)))
 		return REFUSE(p, "%s stops no node, so a node that hangs could destroy data",
 			      agent);
 	if (text_has_word("fence_scsi fence_mpath", basename(agent)))
 		return REFUSE(p, "%s fails while an array is down: use heartbeat instead", agent);
+	if (text_has_word(FABRIC_AGENTS, basename(agent)))
+		return REFUSE(p, "%s cuts a node off from its storage, and nothing would connect "
+			      "it again: use a power agent, or heartbeat", agent);
 	p->plan->agent = agent;
 	return fencing_choose(p, FENCING_AGENT) ?: arguments_take(p, rest, &p->plan->agent_args);
 }
@@ -324,17 +359,21 @@ static int gfs2_take(struct parser *p)
 			text_add(&size, "%s", *size && !isalpha((unsigned char)*word) ? "?" : word);
 	}
 	new.size_mib = size_mib_of(size);
-	if (!new.mount_point || !new.mount_point[1] || !new.size_mib)
-		return REFUSE(p, "gfs2 takes a size such as 400M or 1.5T, and a mount point");
+	if (!new.mount_point || !new.mount_point[1] ||
+	    (!new.size_mib && strcasecmp(size, "all") != 0))
+		return REFUSE(p, "gfs2 takes a size such as 400M, 1.5T or all, and a mount point");
 	if (name_check(p, new.name, "a file system", GFS2_NAME_MAX) ||
 	    path_check(p, new.mount_point, "/"))
 		return -EINVAL;
 	if (text_starts(new.name, "snapshot") || text_starts(new.name, "pvmove") ||
 	    strstr(new.name, "_mimage") || strstr(new.name, "_mlog"))
 		return REFUSE(p, "LVM reserves the name %s", new.name);
-	EACH_OF(old, plan, file_system)
+	EACH_OF(old, plan, file_system) {
 		if (!strcmp(old->name, new.name) || !strcmp(old->mount_point, new.mount_point))
 			return REFUSE(p, "line %u has the same name or mount point", old->line);
+		if (!old->size_mib && !new.size_mib)
+			return REFUSE(p, "line %u already takes all the space", old->line);
+	}
 	if (plan->file_system_count == PLAN_FILE_SYSTEMS_MAX)
 		return REFUSE(p, "a plan can have at most %u file systems", PLAN_FILE_SYSTEMS_MAX);
 	plan->file_system[plan->file_system_count++] = new;
@@ -359,6 +398,8 @@ static const struct key {
 	{ "gfs2", "", gfs2_take, LABEL_REQUIRED, true, false },
 	{ "vg", "", vg_take, LABEL_NONE, false, false },
 	{ "address", "", address_take, LABEL_REQUIRED, true, false },
+	{ "link", "", link_take, LABEL_REQUIRED, true, false },
+	{ "mail", "email e-mail", mail_take, LABEL_NONE, true, false },
 	{ "prefer", "", prefer_take, LABEL_NONE, false, false },
 	{ "watchdog", "", watchdog_take, LABEL_NONE, false, false },
 	{ "mirrors", "", mirrors_take, LABEL_NONE, false, false },
@@ -476,7 +517,7 @@ static const char *text_normalize(const char *text, size_t len)
 	return plain;
 }
 
-int plan_parse(const char *text, size_t len, struct plan *plan, struct cm_errmsg *err)
+int plan_parse_lines(const char *text, size_t len, struct plan *plan, struct cm_errmsg *err)
 {
 	struct parser p = { .plan = plan, .err = err };
 
@@ -486,5 +527,10 @@ int plan_parse(const char *text, size_t len, struct plan *plan, struct cm_errmsg
 	if (memchr(text, '\0', len))
 		return plan_refuse(err, 0, "it is UTF-16 or no text file: save it as UTF-8");
 	text = text_normalize(text, len);
-	return lines_take(&p, text, true) ?: lines_take(&p, text, false) ?: plan_check(plan, err);
+	return lines_take(&p, text, true) ?: lines_take(&p, text, false);
+}
+
+int plan_parse(const char *text, size_t len, struct plan *plan, struct cm_errmsg *err)
+{
+	return plan_parse_lines(text, len, plan, err) ?: plan_check(plan, err);
 }

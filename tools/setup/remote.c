@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/setup/remote.h"
 
+#include <fcntl.h>
+#include <ifaddrs.h>
+#include <netdb.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -33,14 +36,35 @@ struct child {
 static char socket_dir[] = "/tmp/cmirror-setup.XXXXXX";
 static const char *control_path;
 static const char *connected = "";
+static const char *own_names = "";	/* of this host, which needs no connection */
 
+static bool is_own_address(const char *address)
+{
+	bool is_own = text_starts(address, "127.");
+	struct ifaddrs *own;
+
+	if (getifaddrs(&own))
+		return is_own;
+	for (const struct ifaddrs *at = own; at; at = at->ifa_next)
+		is_own |= !strcmp(text_of_address(at->ifa_addr), address);
+	freeifaddrs(own);
+	return is_own;
+}
+
+/* By its host name, or by an address or any name that resolves to one. */
 static bool is_this_host(const char *host)
 {
+	struct addrinfo *found;
 	struct utsname self;
+	bool is_own = !uname(&self) && (!strcasecmp(host, self.nodename) ||
+		!strcasecmp(host, text_part(self.nodename, strcspn(self.nodename, "."))));
 
-	return !uname(&self) && (!strcasecmp(host, self.nodename) ||
-				 !strcasecmp(host, text_part(self.nodename,
-							     strcspn(self.nodename, "."))));
+	if (is_own || getaddrinfo(host, NULL, &(struct addrinfo){}, &found))
+		return is_own;
+	for (const struct addrinfo *at = found; at; at = at->ai_next)
+		is_own |= is_own_address(text_of_address(at->ai_addr));
+	freeaddrinfo(found);
+	return is_own;
 }
 
 static const char *ssh_command(const char *host, const char *options)
@@ -113,17 +137,39 @@ static void script_run(const char *script, unsigned int limit_s, struct remote_j
 	child_finish(&child, cm_clock_ms() + 1000ULL * limit_s, job);
 }
 
+/*
+ * ssh closes a connection that is idle, and could not ask for a passphrase again. This session
+ * keeps it in use. Its input is a pipe that stays open until this process ends, however it does.
+ */
+static void connection_hold(const char *host)
+{
+	const char *argv[] = { "sh", "-c", text_printf("%s 'cat > /dev/null'",
+		ssh_command(host, "-o BatchMode=yes")), NULL };
+	int ends[2];
+
+	if (pipe2(ends, O_CLOEXEC))
+		return;
+	(void)process_spawn("/bin/sh", (char *const *)argv, (struct process){
+		PROCESS_FDS(ends[0], PROCESS_NULL, PROCESS_NULL) });
+	(void)close(ends[0]);
+}
+
 const char *remote_connect(const char *host)
 {
 	const char *options = isatty(STDIN_FILENO) ? "" : "-o BatchMode=yes";
 	struct remote_job job = { .host = host };
 
-	if (is_this_host(host) || text_has_word(connected, host))
+	if (text_has_word(own_names, host) || text_has_word(connected, host))
 		return NULL;
+	if (is_this_host(host)) {
+		text_join(&own_names, " ", host);
+		return NULL;
+	}
 	script_run(text_printf("%s true", ssh_command(host, options)), CONNECT_LIMIT_S, &job);
 	if (job.status)
 		return remote_failure(&job);
 	text_join(&connected, " ", host);
+	connection_hold(host);
 	return NULL;
 }
 
@@ -136,7 +182,7 @@ void remote_run(struct remote_job *job, size_t count, unsigned int limit_s)
 	for (size_t i = 0; i < count; i++) {
 		const char *script = script_of(&job[i]);
 
-		if (!is_this_host(job[i].host))
+		if (job[i].host && !text_has_word(own_names, job[i].host))
 			script = text_printf("%s %s", ssh_command(job[i].host, "-o BatchMode=yes"),
 					     text_quote(text_printf("exec sh -c %s",
 								    text_quote(script))));
@@ -168,17 +214,22 @@ void remote_pause(unsigned int ms)
 
 void remote_disconnect(const char *host)
 {
+	const char *others = "";
 	struct remote_job job;
 
-	if (text_has_word(connected, host))
-		script_run(ssh_command(host, "-O exit"), CLOSE_LIMIT_S, &job);
+	TEXT_EACH_WORD(each, connected, " ") {
+		if (text_equal(each, host))
+			script_run(ssh_command(host, "-O exit"), CLOSE_LIMIT_S, &job);
+		else
+			text_join(&others, " ", each);
+	}
+	connected = others;
 }
 
 void remote_close(void)
 {
 	TEXT_EACH_WORD(host, connected, " ")
 		remote_disconnect(host);
-	connected = "";
 	/* ssh removes its socket just after it has answered. */
 	for (unsigned int i = 0; control_path && rmdir(socket_dir) && errno == ENOTEMPTY && i < 20;
 	     i++)

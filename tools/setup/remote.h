@@ -12,21 +12,25 @@
 #define REMOTE_TIMED_OUT	(-1)
 
 struct remote_job {
-	const char *host, *command;
+	const char *host;	/* NULL for this one */
+	const char *command;
 	const char *input;	/* or NULL. The command runs only if all of it has arrived. */
 	/* Results */
 	int status;
 	const char *output, *errors;
 };
 
-/* Connects in turn, so that ssh can ask on a terminal. Returns NULL, or why it has failed. */
+/*
+ * Connects in turn, so that ssh can ask on a terminal. The connection lasts until it is closed or
+ * this process ends. Returns NULL, or why it has failed.
+ */
 const char *remote_connect(const char *host);
 /* Gives up the jobs that have not ended after @limit_s. */
 void remote_run(struct remote_job *job, size_t count, unsigned int limit_s);
 /* Why @job has failed, in one line. */
 const char *remote_failure(const struct remote_job *job);
 void remote_pause(unsigned int ms);
-/* The next command makes a new connection. */
+/* For a host that is about to fail. remote_connect() then makes a new connection. */
 void remote_disconnect(const char *host);
 /* Closes all connections. */
 void remote_close(void);

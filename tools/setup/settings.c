@@ -82,7 +82,7 @@ const char *setting_put_lvm(const char *text, const char *section, const char *s
 static bool is_of_own_device(const char *line)
 {
 	(void)text_next_word(&line, TEXT_BLANKS);
-	return !strcmp(first_word(line), SETTING_FENCE_DEVICE);
+	return !strcmp(first_word(line), FENCE_DEVICE);
 }
 
 /* The order of the devices is the one in which dlm_controld tries them. */
@@ -107,6 +107,22 @@ const char *setting_fence_devices(const char *text, const char *device)
 		}
 	}
 	return text_printf("%s%s", options, has_own ? devices : device);
+}
+
+const char *setting_fence_argument(const char *text, unsigned int id, const char *key)
+{
+	const char *prefix = text_printf("%s=", key);
+
+	TEXT_EACH_LINE(line, text) {
+		if (strcmp(first_word(line), id ? "connect" : "device") != 0 ||
+		    !is_of_own_device(line) ||
+		    (id && !text_has_word(line, text_printf("node=%u", id))))
+			continue;
+		TEXT_EACH_WORD(word, line, TEXT_BLANKS)
+			if (text_starts(word, prefix))
+				return word + strlen(prefix);
+	}
+	return NULL;
 }
 
 const char *setting_fstab_device(const char *text, const char *mount_point)

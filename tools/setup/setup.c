@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "tools/common/cmlvm_ask.h"
 #include "tools/setup/apply.h"
 #include "tools/setup/fence_test.h"
@@ -14,7 +15,8 @@
 #include "tools/setup/luns.h"
 #include "tools/setup/remote.h"
 
-#define UNCHANGED "nothing was changed\n"
+#define UNCHANGED	"nothing was changed\n"
+#define CONTACT_LIMIT_S	60U
 
 static struct plan plan;
 static struct survey survey;
@@ -55,6 +57,28 @@ static const char *plan_read(const char *path)
 	return NULL;
 }
 
+/* A machine that has since been given other work is not touched. */
+static void leavers_contact(void)
+{
+	EACH_OF(leaver, &layout, leaver) {
+		struct remote_job job = { .host = leaver->name, .command = text_printf(
+			"grep -qE '^\\s*cluster_name:\\s*%s\\s*$' " COROSYNC_CONF, plan.cluster) };
+		const char *failure = remote_connect(leaver->name);
+
+		if (!failure)
+			remote_run(&job, 1, CONTACT_LIMIT_S);
+		leaver->is_reachable = !failure && !job.status;
+		if (leaver->is_running && !leaver->is_reachable)
+			layout_refuse(&layout, "the plan lacks %s, which runs in the cluster, and "
+				      "setup cannot log in there to remove it: %s", leaver->name,
+				      failure ?: remote_failure(&job));
+		else if (failure)
+			layout_warn(&layout, "%s does not answer, so it keeps its keys and its "
+				    "access to the LUNs: take those away before it boots again",
+				    leaver->name);
+	}
+}
+
 static const char *examine(void)
 {
 	const char *problems;
@@ -64,39 +88,74 @@ static const char *examine(void)
 	if (problems)
 		return problems;
 	layout_make(&plan, &survey, &layout);
+	if (!layout.problems)
+		leavers_contact();
 	return layout.problems;
 }
 
-static const char *build(bool is_dry_run)
+static const char *examine_and_try(void)
 {
 	const char *problems = examine();
 	struct steps steps;
 
-	if (!problems) {
-		steps = steps_of_checks(&layout);
-		problems = apply_checks(&steps);
-	}
+	if (problems)
+		return problems;
+	steps = steps_of_checks(&layout);
+	return apply_checks(&steps);
+}
+
+static const char *leaver_names(void)
+{
+	const char *names = NULL;
+
+	EACH_OF(leaver, &layout, leaver)
+		text_join(&names, " ", leaver->name);
+	return names;
+}
+
+static const char *steps_apply(const struct steps *steps)
+{
+	const char *problems = apply_changes(steps);
+
+	return !problems ? NULL :
+	       text_printf("%sremove the cause, and repeat this command to continue\n", problems);
+}
+
+static const char *build(struct setup_options options)
+{
+	const char *problems = examine_and_try(), *differences;
+	struct steps steps;
+
 	if (problems)
 		return text_printf("%s" UNCHANGED, problems);
 	TEXT_EACH_LINE(line, layout.warnings)
 		printf("Warning: %s\n", line);
+	differences = !layout.differences ? NULL :
+		text_printf("%ssetup leaves these differences from the plan to you\n",
+			    layout.differences);
 	steps = steps_of_changes(&layout);
-	if (!steps.first)
+	if (!steps.first && !differences)
 		printf("Nothing to change: the cluster matches the plan.\n");
-	if (is_dry_run) {
+	if (options.is_dry_run) {
 		apply_show(&steps);
-		return NULL;
+		return differences;
 	}
-	problems = apply_changes(&steps);
+	(void)fflush(stdout);
+	if (leaver_names() && !options.is_confirmed &&
+	    !ask_yes("The plan lacks %s. Remove that from the cluster", leaver_names()))
+		return text_printf("the plan lacks %s, which is in the cluster: add it, or confirm "
+				   "its removal with --yes\n" UNCHANGED, leaver_names());
+	problems = steps_apply(&steps);
 	if (problems)
-		return text_printf("%sremove the cause, and repeat this command to continue\n",
-				   problems);
+		return problems;
 	problems = apply_doctor(&layout);
 	if (problems)
-		return text_printf("%sthe cluster is set up, but the doctor finds these problems\n",
-				   problems);
-	printf("Cluster %s is ready: %u nodes, VG %s.\n", plan.cluster, plan.node_count, plan.vg);
-	return NULL;
+		return text_printf("%sthe cluster is set up, but the doctor finds these "
+				   "problems\n%s", problems, differences ?: "");
+	if (!differences)
+		printf("Cluster %s is ready: %u nodes, VG %s.\n", plan.cluster, plan.node_count,
+		       plan.vg);
+	return differences;
 }
 
 /* Never replaces a file. Returns its name, or NULL with errno. */
@@ -116,32 +175,106 @@ static const char *plan_save(const char *text)
 	}
 }
 
-/* The answers are saved first, so that a mistake in one does not cost the others. */
+static const char *answers_try(const char *text)
+{
+	struct cm_errmsg err;
+
+	return plan_parse(text, strlen(text), &plan, &err) ? text_printf("%s\n", err.text) :
+							     examine();
+}
+
+/* The answers are saved first, so that a problem with the nodes does not cost them. */
 static const char *build_by_questions(bool is_dry_run)
 {
 	const char *problems, *text, *path;
 
 	if (!isatty(STDIN_FILENO))
 		return "without a terminal, setup needs a plan file; see cmirrorctl(8)\n";
-	text = interview_plan(&problems);
+	text = interview_plan(answers_try);
 	if (!text)
-		return text_printf("%s" UNCHANGED, problems);
+		return "the input has ended\n" UNCHANGED;
 	path = plan_save(text);
 	if (!path)
 		return text_printf("cannot save the plan in this directory: %s\n",
 				   cm_strerror(-errno));
 	printf("\nYour answers are in %s. To use them again: cmirrorctl setup %s\n\n", path, path);
-	problems = plan_read(path) ?: build(true);
+	problems = plan_read(path) ?: build((struct setup_options){ .is_dry_run = true });
 	if (problems || is_dry_run)
 		return problems;
 	(void)fflush(stdout);
 	/* The nodes are examined again, because the answer may come hours later. */
-	return ask_yes("Make these changes") ? build(false) : UNCHANGED;
+	return ask_yes("Make these changes") ?
+	       build((struct setup_options){ .is_confirmed = true }) : UNCHANGED;
 }
 
-bool setup_build(const char *path, bool is_dry_run)
+bool setup_build(const char *path, struct setup_options options)
 {
-	return finish(path ? plan_read(path) ?: build(is_dry_run) : build_by_questions(is_dry_run));
+	return finish(path ? plan_read(path) ?: build(options) :
+			     build_by_questions(options.is_dry_run));
+}
+
+static const char *take_down_obstacle(bool erases)
+{
+	if (plan.fencing == FENCING_PACEMAKER)
+		return "Pacemaker runs this cluster: take it down with pcs or crm\n";
+	if (leaver_names())
+		return text_printf("the plan lacks %s: add it, or remove it first with cmirrorctl "
+				   "setup\n", leaver_names());
+	if (layout.vg && !hosts_with_vg(&layout) &&
+	    !facts_have(layout.vg, "tags", VG_TAG_TAKEN_DOWN))
+		return "no node has started the VG: run cmirrorctl setup first\n";
+	EACH_OF(lun, &layout, lun)
+		if (!lun->on[0] && (erases || lun->plan->is_heartbeat))
+			return text_printf("%s is away on %s, and cannot be erased\n",
+					   lun->plan->path, layout.node->name);
+	/* The VG might have PVs, and so data, of which the plan does not know. */
+	return erases ? layout.differences : NULL;
+}
+
+static const char *take_down(struct setup_options options)
+{
+	const char *problems = examine() ?: take_down_obstacle(options.erases);
+	struct steps steps;
+
+	if (problems)
+		return text_printf("%s" UNCHANGED, problems);
+	steps = steps_of_take_down(&layout, options.erases);
+	if (options.is_dry_run) {
+		apply_show(&steps);
+		return NULL;
+	}
+	(void)fflush(stdout);
+	if (steps.first && !options.is_confirmed &&
+	    !ask_yes("Stop the cluster %s on %s, and %s all data of the VG %s", plan.cluster,
+		     hosts_text(&layout, hosts_all(&layout)), options.erases ? "DESTROY" : "keep",
+		     plan.vg))
+		return UNCHANGED;
+	problems = steps_apply(&steps);
+	if (!problems)
+		printf("Cluster %s is down. %s.\n", plan.cluster, layout.vg && !options.erases ?
+		       "cmirrorctl setup builds it again, with its data" : "Its LUNs are blank");
+	return problems;
+}
+
+bool setup_take_down(const char *path, struct setup_options options)
+{
+	return finish(plan_read(path) ?: take_down(options));
+}
+
+bool setup_show(const char *vg)
+{
+	PATHS_AUTO found = paths_find("%s", facts_plan_path("*"));
+	const char *path = vg ? facts_plan_path(vg) : found.gl_pathc ? found.gl_pathv[0] : NULL;
+	const char *problems;
+
+	if (!path)
+		return finish("this node keeps no plan: run cmirrorctl setup with yours\n");
+	if (!vg && found.gl_pathc > 1)
+		return finish("this node keeps several plans in " PLAN_DIR ": name the VG\n");
+	problems = plan_read(path);
+	if (!problems)
+		printf("%s", plan_print(&plan));
+	return finish(problems);
 }
 
 bool setup_list_luns(char *const *names)
@@ -169,6 +302,8 @@ bool setup_list_luns(char *const *names)
 
 static const char *victims_choose(char *const *names, host_set *victims)
 {
+	struct steps checks;
+
 	*victims = *names ? 0 : hosts_all(&layout);
 	for (; *names; names++) {
 		const struct layout_node *node = layout.node;
@@ -181,7 +316,8 @@ static const char *victims_choose(char *const *names, host_set *victims)
 	}
 	if (steps_of_changes(&layout).first)
 		return "the cluster differs from the plan: run cmirrorctl setup first\n";
-	return apply_doctor(&layout);
+	checks = steps_of_fence_checks(&layout);
+	return apply_checks(&checks) ?: apply_doctor(&layout);
 }
 
 static const char *fencing_test(char *const *names, bool is_confirmed)

@@ -3,14 +3,16 @@
 
 #include <string.h>
 
+#include "tools/setup/settings.h"
+
 host_set host_of(const struct layout *layout, const struct layout_node *node)
 {
-	return 1U << (node - layout->node);
+	return UINT64_C(1) << (node - layout->node);
 }
 
 host_set hosts_all(const struct layout *layout)
 {
-	return (1U << layout->node_count) - 1;
+	return (UINT64_C(1) << layout->node_count) - 1;
 }
 
 host_set hosts_joining(const struct layout *layout)
@@ -19,6 +21,17 @@ host_set hosts_joining(const struct layout *layout)
 
 	EACH_OF(node, layout, node)
 		hosts |= node->is_member ? 0 : host_of(layout, node);
+	return hosts;
+}
+
+host_set hosts_with_vg(const struct layout *layout)
+{
+	const char *lockspace = text_printf("lvm_%s", layout->plan->vg);
+	host_set hosts = 0;
+
+	EACH_OF(node, layout, node)
+		if (node->is_member && facts_have(node->facts, "lockspaces", lockspace))
+			hosts |= host_of(layout, node);
 	return hosts;
 }
 
@@ -31,6 +44,9 @@ const char *hosts_text(const struct layout *layout, host_set hosts)
 			text_join(&text, " ", node->name);
 	if (hosts & HOST_QUORUM_DEVICE)
 		text_join(&text, " ", layout->plan->quorum_device.name);
+	EACH_OF(leaver, layout, leaver)
+		if (hosts & HOST_LEAVER(leaver - layout->leaver))
+			text_join(&text, " ", leaver->name);
 	return text;
 }
 
@@ -47,6 +63,11 @@ void step_add(struct steps *steps, struct step step)
 	}
 	steps->last = memcpy(text_alloc(sizeof(step)), &step, sizeof(step));
 	*(last ? &last->next : &steps->first) = steps->last;
+}
+
+void step_add_command(struct steps *steps, host_set hosts, const char *command)
+{
+	step_add(steps, (struct step){ .hosts = hosts, .text = command, .command = command });
 }
 
 const char *step_install_command(const char *path, const char *filter, bool is_secret)
@@ -67,6 +88,16 @@ static bool runs_daemons(const struct layout_node *node)
 	       doc_flag(doc_get(doc_get(node->facts, "units"), "clvmd"), "is_active");
 }
 
+/* Only the notifier reads the mail addresses, and it notices a change itself. */
+static bool needs_restart(const char *old, const char *new)
+{
+	const char *mail = setting_get(new, "notify_mail");
+
+	if (mail)
+		old = setting_put(old, text_printf("notify_mail = \"%s\"", mail));
+	return !text_equal(old, new);
+}
+
 void step_add_file(struct steps *steps, const struct layout_node *node, const char *path,
 		   const char *text)
 {
@@ -77,7 +108,8 @@ void step_add_file(struct steps *steps, const struct layout_node *node, const ch
 
 	if (text_equal(old, text))
 		return;
-	if (node->is_member && runs_daemons(node) && !strcmp(path, CM_CONF_FILE))
+	if (node->is_member && runs_daemons(node) && !strcmp(path, CM_CONF_FILE) &&
+	    needs_restart(old, text))
 		command = text_printf("mkdir -pm 700 " CM_RUN_DIR "; touch " RESTART_FLAG "; %s",
 				      command);
 	if (!strcmp(path, NVME_RULES))
@@ -92,15 +124,31 @@ void step_add_file(struct steps *steps, const struct layout_node *node, const ch
 		.diff = plan_hide_arguments(text_diff(shows_all ? "" : old, text)) });
 }
 
+/* Last, so that the nodes keep only a plan that has come true. */
+static void plan_keep(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	const char *path = facts_plan_path(layout->plan->vg), *text = plan_print(layout->plan);
+
+	EACH_OF(node, layout, node)
+		if (!layout->differences && !text_equal(facts_file(node->facts, path), text))
+			step_add(steps, (struct step){
+				.hosts = host_of(layout, node), .input = text,
+				.text = text_printf("keep the plan in %s", path),
+				.command = step_install_command(path, "cat", true) });
+}
+
 struct steps steps_of_changes(const struct layout *layout)
 {
 	struct steps steps = { .layout = layout };
 
+	steps_add_leavers(&steps);
 	steps_add_stops(&steps);
 	steps_add_keys(&steps);
 	steps_add_config(&steps);
 	steps_add_regions(&steps);
 	steps_add_starts(&steps);
 	steps_add_volumes(&steps);
+	plan_keep(&steps);
 	return steps;
 }

@@ -10,9 +10,10 @@
 
 #include "tools/setup/layout.h"
 
-/* Bit N is node N of the plan. */
-typedef uint32_t host_set;
-#define HOST_QUORUM_DEVICE (1U << PLAN_NODES_MAX)
+/* Bit N is node N of the plan. The quorum device follows, and then the nodes that leave. */
+typedef uint64_t host_set;
+#define HOST_QUORUM_DEVICE	(UINT64_C(1) << PLAN_NODES_MAX)
+#define HOST_LEAVER(nr)		(HOST_QUORUM_DEVICE << 1 << (nr))
 
 struct step {
 	struct step *next;
@@ -34,7 +35,10 @@ struct steps {
 
 /* Commands that change nothing, and must succeed before the first change. */
 struct steps steps_of_checks(const struct layout *layout);
+struct steps steps_of_fence_checks(const struct layout *layout);	/* a part of those */
 struct steps steps_of_changes(const struct layout *layout);
+/* Ends the cluster on all its nodes. With @erases, its LUNs become blank. */
+struct steps steps_of_take_down(const struct layout *layout, bool erases);
 
 /* "n1 n2" */
 const char *hosts_text(const struct layout *layout, host_set hosts);
@@ -49,22 +53,28 @@ static inline host_set hosts_first(host_set hosts)
 	return hosts & -hosts;
 }
 
+/* The nodes on which the VG's lockspace runs. */
+host_set hosts_with_vg(const struct layout *layout);
+
 /* Adds nothing without hosts. The same step as the last one only adds its hosts to that. */
 void step_add(struct steps *steps, struct step step);
+/* A step whose text is its command. */
+void step_add_command(struct steps *steps, host_set hosts, const char *command);
 /* A command that puts its input at @path, and keeps another file that it finds there. */
 const char *step_install_command(const char *path, const char *filter, bool is_secret);
 /* Writes @text to @path on @node, unless it is there already. */
 void step_add_file(struct steps *steps, const struct layout_node *node, const char *path,
 		   const char *text);
 
+void steps_add_leavers(struct steps *steps);
 void steps_add_config(struct steps *steps);
 void steps_add_keys(struct steps *steps);
 void steps_add_stops(struct steps *steps);
 void steps_add_starts(struct steps *steps);
 void steps_add_regions(struct steps *steps);
 void steps_add_volumes(struct steps *steps);
-/* The arguments of the fence agent for @node, as words. */
-const char *steps_fence_arguments(const struct layout *layout, const struct layout_node *node);
+/* The text that @node shall have. */
+const char *steps_corosync_conf(const struct layout *layout, const struct layout_node *node);
 /* The NVMe over Fabrics subsystems behind the LUNs of the plan, as words. */
 const char *steps_nvme_subsystems(const struct layout *layout, const struct layout_node *node);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* steps_checks.c - what only a trial can show: fence devices, ports, and an LV's file system. */
+/* steps_checks.c - what only a trial can show: modules, fence devices, ports and file systems. */
 #include <string.h>
 
 #include "tools/setup/steps.h"
@@ -45,7 +45,7 @@ static void agent_check(struct steps *steps, const struct layout_node *node)
 	const struct layout *layout = steps->layout;
 	const char *input = "action=status\n";
 
-	TEXT_EACH_WORD(word, steps_fence_arguments(layout, node), " ")
+	TEXT_EACH_WORD(word, node->fence_args, " ")
 		if (!text_starts(word, "delay="))
 			text_add(&input, "%s\n", word);
 	/* One at a time: a management controller accepts few sessions. */
@@ -79,17 +79,51 @@ static void pacemaker_check(struct steps *steps)
 		.advice = "configure fencing with pcs or crm" });
 }
 
+/* Only the kernel knows whether it accepts a module. A loaded one does nothing until it is used. */
+static void modules_check(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	host_set unloaded = 0;
+
+	EACH_OF(node, layout, node)
+		if (layout_node_wants_module(node) && !doc_flag(node->facts, "has_loaded_module"))
+			unloaded |= host_of(layout, node);
+	step_add(steps, (struct step){
+		.hosts = unloaded, .text = "load the kernel module",
+		.command = "modprobe dm-log-cmirror",
+		.advice = "under Secure Boot, enroll the key of DKMS with mokutil --import" });
+	if (layout->node->plan->link && layout->plan->agent)
+		step_add(steps, (struct step){
+			.hosts = hosts_joining(layout), .text = "load SCTP",
+			.command = "[ -e /proc/net/sctp ] || modprobe sctp",
+			.advice = "the DLM needs it for a second link" });
+}
+
+static void fencing_check(struct steps *steps)
+{
+	EACH_OF(node, steps->layout, node)
+		if (steps->layout->plan->agent)
+			agent_check(steps, node);
+	if (steps->layout->plan->fencing == FENCING_PACEMAKER)
+		pacemaker_check(steps);
+}
+
+struct steps steps_of_fence_checks(const struct layout *layout)
+{
+	struct steps steps = { .layout = layout };
+
+	fencing_check(&steps);
+	return steps;
+}
+
 struct steps steps_of_checks(const struct layout *layout)
 {
 	const struct plan *plan = layout->plan;
 	struct steps steps = { .layout = layout };
 
+	modules_check(&steps);
 	ports_check(&steps);
-	EACH_OF(node, layout, node)
-		if (plan->agent)
-			agent_check(&steps, node);
-	if (plan->fencing == FENCING_PACEMAKER)
-		pacemaker_check(&steps);
+	fencing_check(&steps);
 	if (layout->quorum_address && !layout->reference)
 		step_add(&steps, (struct step){
 			.hosts = HOST_QUORUM_DEVICE, .text = "use the quorum device",
@@ -102,7 +136,7 @@ struct steps steps_of_checks(const struct layout *layout)
 
 		if (tags && !strstr(tags, LV_TAG_UNFORMATTED))
 			step_add(&steps, (struct step){
-				.hosts = host_of(layout, layout->reference),
+				.hosts = host_of(layout, layout->reference ?: layout->node),
 				.text = text_printf("find GFS2 on %s", path),
 				.command = text_printf("[ ! -b %s ] || blkid -p -n gfs2 %s", path,
 						       path),

@@ -8,11 +8,6 @@
 
 #define FENCE_DELAY_S 15U
 
-const char *steps_fence_arguments(const struct layout *layout, const struct layout_node *node)
-{
-	return text_printf("%s %s", layout->plan->agent_args, node->plan->fence_args);
-}
-
 const char *steps_nvme_subsystems(const struct layout *layout, const struct layout_node *node)
 {
 	const char *names = "";
@@ -36,22 +31,28 @@ static const char *fence_delay(const struct layout *layout, const struct layout_
 	if (layout->node_count != 2 || layout->quorum_address || node != layout->node)
 		return "";
 	EACH_OF(each, layout, node)
-		if (strstr(text_printf(" %s", steps_fence_arguments(layout, each)), " delay="))
+		if (strstr(text_printf(" %s", each->fence_args), " delay="))
 			return "";
 	return text_printf(" delay=%u", FENCE_DELAY_S);
 }
 
+/* dlm_controld never reads its devices again, so our helper does that for each fencing. */
 static const char *dlm_conf_of(const struct layout *layout, const struct layout_node *node)
 {
-	const struct plan *plan = layout->plan;
-	const char *devices = text_printf("device " SETTING_FENCE_DEVICE " %s%s%s\n",
-					  doc_text(doc_get(node->facts, "programs"), plan->agent),
-					  *plan->agent_args ? " " : "", plan->agent_args);
+	const char *text = facts_file(node->facts, DLM_CONF);
+	const char *devices = text_printf("device " FENCE_DEVICE " %s " FENCE_AGENT_KEY "%s%s%s\n",
+					  doc_text(node->facts, "fence_helper"),
+					  doc_text(doc_get(node->facts, "programs"),
+						   layout->plan->agent),
+					  *layout->agent_args ? " " : "", layout->agent_args);
 
 	EACH_OF(each, layout, node)
-		text_add(&devices, "connect " SETTING_FENCE_DEVICE " node=%u %s%s\n", each->id,
-			 each->plan->fence_args, fence_delay(layout, each));
-	return setting_fence_devices(facts_file(node->facts, DLM_CONF), devices);
+		text_add(&devices, "connect " FENCE_DEVICE " node=%u %s%s\n", each->id,
+			 each->own_fence_args, fence_delay(layout, each));
+	/* Over TCP, the DLM refuses to start on a node with two addresses. */
+	if (node->plan->link && !node->is_member)
+		text = setting_put(text, "protocol=sctp");
+	return setting_fence_devices(text, devices);
 }
 
 /* A setting in lvmlocal.conf overrides these, so an administrator can keep the extension off. */
@@ -86,14 +87,16 @@ static const char *cmirror_conf_of(const struct layout *layout, const struct lay
 		text = setting_put(text, "capacity_warning = 90");
 	if (site)
 		text = setting_put(text, text_printf("preferred_pv_tag = \"%s\"", site));
+	if (plan->mail)
+		text = setting_put(text, text_printf("notify_mail = \"%s\"", plan->mail));
 	return text;
 }
 
-/* NVMe's counterpart of no_path_timeout, only for the subsystems of the plan. */
+/* NVMe's counterpart of no_path_timeout, only for the subsystems of the plan; or NULL. */
 static const char *nvme_rules_of(const struct layout *layout, const struct layout_node *node)
 {
 	const char *timeout = setting_get(cmirror_conf_of(layout, node), "no_path_timeout");
-	const char *text = "";
+	const char *text = NULL;
 
 	TEXT_EACH_WORD(id, steps_nvme_subsystems(layout, node), " ") {
 		char *pattern = (char *)text_printf("%s", id);
@@ -136,7 +139,8 @@ static const char *dlmd_defaults_of(const struct layout *layout, const struct la
 		return text;
 	EACH_OF(lun, layout, lun)
 		if (lun->plan->is_heartbeat)
-			text_join(&devices, " ", doc_text(lun->on[node - layout->node], "device"));
+			text_join(&devices, " ", !lun->seen ? lun->plan->path :
+				  doc_text(lun->on[node - layout->node] ?: lun->seen, "device"));
 	text = setting_put(text, text_printf("DEVICES=\"%s\"", devices));
 	return setting_put(text, text_printf("OPTIONS=\"--watchdog %s\"",
 					     doc_text(doc_get(node->facts, "watchdog"), "device")));
@@ -167,20 +171,26 @@ static void heartbeat_add(struct steps *steps)
 	}
 }
 
-static void corosync_add(struct steps *steps)
+/* Such a file lists the LUNs. While one is away, only the file that the cluster has knows it. */
+static void lun_file_add(struct steps *steps, const struct layout_node *node, const char *path,
+			 const char *text)
 {
 	const struct layout *layout = steps->layout;
-	const char *text = !layout->reference ? corosync_conf_write(&layout->corosync) :
-		corosync_conf_extend(facts_file(layout->reference->facts, COROSYNC_CONF),
-				     &layout->corosync);
 
-	EACH_OF(node, layout, node) {
-		struct corosync_conf own;
+	EACH_OF(lun, layout, lun)
+		if (!lun->on[node - layout->node])
+			text = facts_file(node->facts, path) ?:
+			       facts_file((layout->reference ?: node)->facts, path) ?: text;
+	if (text)
+		step_add_file(steps, node, path, text);
+}
 
-		corosync_conf_read(facts_file(node->facts, COROSYNC_CONF), &own);
-		if (!node->is_member || own.node_count != layout->node_count)
-			step_add_file(steps, node, COROSYNC_CONF, text);
-	}
+const char *steps_corosync_conf(const struct layout *layout, const struct layout_node *node)
+{
+	const struct layout_node *model = node->is_member ? node : layout->reference;
+
+	return !model ? corosync_conf_write(&layout->corosync) :
+	       corosync_conf_update(facts_file(model->facts, COROSYNC_CONF), &layout->corosync);
 }
 
 /* corosync.conf comes last, because it makes a node count as configured. */
@@ -193,12 +203,10 @@ void steps_add_config(struct steps *steps)
 	EACH_OF(node, layout, node)
 		step_add_file(steps, node, CM_CONF_FILE, cmirror_conf_of(layout, node));
 	EACH_OF(node, layout, node)
-		if (*steps_nvme_subsystems(layout, node))
-			step_add_file(steps, node, NVME_RULES, nvme_rules_of(layout, node));
+		lun_file_add(steps, node, NVME_RULES, nvme_rules_of(layout, node));
 	EACH_OF(node, layout, node)
-		if (multipath_conf_of(layout, node))
-			step_add_file(steps, node, facts_multipath_path(layout->plan->vg),
-				      multipath_conf_of(layout, node));
+		lun_file_add(steps, node, facts_multipath_path(layout->plan->vg),
+			     multipath_conf_of(layout, node));
 	if (layout->plan->fencing == FENCING_PACEMAKER)
 		return;
 	if (layout->plan->fencing == FENCING_HEARTBEAT)
@@ -206,5 +214,6 @@ void steps_add_config(struct steps *steps)
 	EACH_OF(node, layout, node)
 		if (layout->plan->agent)
 			step_add_file(steps, node, DLM_CONF, dlm_conf_of(layout, node));
-	corosync_add(steps);
+	EACH_OF(node, layout, node)
+		step_add_file(steps, node, COROSYNC_CONF, steps_corosync_conf(layout, node));
 }

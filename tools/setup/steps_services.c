@@ -72,6 +72,19 @@ static host_set units_start(struct steps *steps, const char *units)
 	return stopped;
 }
 
+/* Does the corosync of this member run with other nodes or rules than it shall have? */
+static bool is_outdated(const struct layout *layout, const struct layout_node *node)
+{
+	struct corosync_conf conf;
+
+	corosync_conf_read(steps_corosync_conf(layout, node), &conf);
+	EACH_OF(listed, &conf, node)
+		if (!facts_have_node(node->facts, "listed", listed->id))
+			return true;
+	return json_object_size(doc_get(node->facts, "listed")) != conf.node_count ||
+	       doc_flag(node->facts, "is_two_node") != conf.has_two_node;
+}
+
 static void members_reload(struct steps *steps)
 {
 	const struct layout *layout = steps->layout;
@@ -80,7 +93,7 @@ static void members_reload(struct steps *steps)
 	EACH_OF(node, layout, node) {
 		if (!node->is_member)
 			continue;
-		if (doc_number(node->facts, "listed") < layout->node_count)
+		if (is_outdated(layout, node))
 			outdated |= host_of(layout, node);
 		if (facts_have(node->facts, "running", "cmirror-dlmd"))
 			with_heartbeat |= host_of(layout, node);
@@ -91,6 +104,29 @@ static void members_reload(struct steps *steps)
 		.command = "corosync-cfgtool -R" });
 }
 
+/* The device refuses a second tie-breaker, so all nodes stop first. They keep quorum together. */
+static void quorum_device_start(struct steps *steps)
+{
+	const struct layout *layout = steps->layout;
+	host_set restarted = 0;
+
+	EACH_OF(node, layout, node) {
+		struct corosync_conf conf;
+
+		corosync_conf_read(steps_corosync_conf(layout, node), &conf);
+		if (node->is_member && doc_flag(unit_of(node, "corosync-qdevice"), "is_active") &&
+		    doc_number(node->facts, "tie_breaker") != conf.tie_breaker)
+			restarted |= host_of(layout, node);
+	}
+	systemctl_add(steps, restarted, "stop", "corosync-qdevice");
+	systemctl_add(steps, restarted, "start", "corosync-qdevice");
+	step_add(steps, (struct step){
+		.hosts = restarted | units_start(steps, "corosync-qdevice"), .is_wait = true,
+		.text = "wait for the quorum device",
+		.command = "corosync-qdevice-tool -s | grep '^State:.*Connected'",
+		.advice = "journalctl -u corosync-qdevice has the reason" });
+}
+
 static void corosync_start(struct steps *steps)
 {
 	const struct layout *layout = steps->layout;
@@ -99,7 +135,8 @@ static void corosync_start(struct steps *steps)
 	members_reload(steps);
 	alone = units_start(steps, "corosync");
 	EACH_OF(node, layout, node)
-		if (doc_number(node->facts, "members") != layout->node_count)
+		if (json_object_size(doc_get(node->facts, "members")) != layout->node_count ||
+		    layout->leaver_count)
 			alone |= host_of(layout, node);
 	step_add(steps, (struct step){
 		.hosts = alone, .is_wait = true,
@@ -109,11 +146,7 @@ static void corosync_start(struct steps *steps)
 				       "[ $n = %u ]", layout->node_count),
 		.advice = "open UDP port 5405 between the nodes" });
 	if (layout->quorum_address)
-		step_add(steps, (struct step){
-			.hosts = units_start(steps, "corosync-qdevice"), .is_wait = true,
-			.text = "wait for the quorum device",
-			.command = "corosync-qdevice-tool -s | grep '^State:.*Connected'",
-			.advice = "journalctl -u corosync-qdevice has the reason" });
+		quorum_device_start(steps);
 }
 
 /* One node at a time, as in an upgrade. The mirrors stay active. */

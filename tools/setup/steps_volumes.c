@@ -12,7 +12,8 @@
 #define SPARE_JOURNALS	2U
 #define MIB_PER_JOURNAL	32U	/* four times the smallest journal */
 #define FIRST_NODE	1U	/* the one whose survey has read both ends of the LUNs */
-#define MOUNT_OPTIONS	"noatime,_netdev,nofail,x-systemd.device-timeout=0"
+#define GROUP_MIB	40U	/* gfs2_grow needs room for a resource group of 32 MiB */
+#define OVERHEAD_SHARE	500U	/* GFS2 hides less than one part in so many of its device */
 
 static const char *device_of(const struct layout_lun *lun)
 {
@@ -30,9 +31,13 @@ static const char *new_devices(const struct layout *layout, bool is_heartbeat)
 	return devices;
 }
 
-static void command_add(struct steps *steps, host_set hosts, const char *command)
+CM_PRINTF(2, 3) static void first_runs(struct steps *steps, const char *fmt, ...)
 {
-	step_add(steps, (struct step){ .hosts = hosts, .text = command, .command = command });
+	va_list args;
+
+	va_start(args, fmt);
+	step_add_command(steps, FIRST_NODE, text_vprintf(fmt, args));
+	va_end(args);
 }
 
 void steps_add_regions(struct steps *steps)
@@ -40,33 +45,31 @@ void steps_add_regions(struct steps *steps)
 	const char *devices = new_devices(steps->layout, true);
 
 	if (devices)
-		command_add(steps, FIRST_NODE, text_printf("cmirrorctl region create %s", devices));
+		first_runs(steps, "cmirrorctl region create %s", devices);
 }
 
 static void vg_add(struct steps *steps)
 {
 	const struct layout *layout = steps->layout;
 	const char *vg = layout->plan->vg, *devices = new_devices(layout, false);
-	host_set unlocked = 0;
 
 	if (devices && !layout->vg)
-		command_add(steps, FIRST_NODE, text_printf("vgcreate --shared %s %s", vg, devices));
-	EACH_OF(node, layout, node) {
-		if (!node->is_member || !facts_have(node->facts, "lockspaces",
-						    text_printf("lvm_%s", vg)))
-			unlocked |= host_of(layout, node);
+		first_runs(steps, "vgcreate --shared %s %s", vg, devices);
+	EACH_OF(node, layout, node)
 		EACH_OF(lun, layout, lun) {
 			const json_t *device = lun->on[node - layout->node];
 
 			if (!lun->plan->is_heartbeat && doc_flag(device, "is_filtered"))
-				command_add(steps, host_of(layout, node),
-					    text_printf("lvm lvmdevices --adddev %s",
-							text_quote(doc_text(device, "device"))));
+				step_add_command(steps, host_of(layout, node), text_printf(
+					"lvm lvmdevices --adddev %s",
+					text_quote(doc_text(device, "device"))));
 		}
-	}
-	command_add(steps, unlocked, text_printf("vgchange --lock-start %s", vg));
+	step_add_command(steps, hosts_all(layout) & ~hosts_with_vg(layout),
+			 text_printf("vgchange --lock-start %s", vg));
+	if (facts_have(layout->vg, "tags", VG_TAG_TAKEN_DOWN))
+		first_runs(steps, "vgchange --deltag " VG_TAG_TAKEN_DOWN " %s", vg);
 	if (devices && layout->vg)
-		command_add(steps, FIRST_NODE, text_printf("vgextend %s %s", vg, devices));
+		first_runs(steps, "vgextend %s %s", vg, devices);
 }
 
 static bool has_tag(const struct layout *layout, const char *prefix, const char *value)
@@ -94,17 +97,15 @@ static void domains_add(struct steps *steps)
 		is_declared = has_tag(layout, DOMAIN_TAG, name) ||
 			      has_tag(layout, DOMAIN_TAG_PREFERRED, name);
 		EACH_OF(lun, layout, lun)
-			if (text_equal(lun->plan->domain, name) &&
+			if (text_equal(lun->plan->domain, name) && lun->on[0] &&
 			    !(is_declared && facts_have(lun->on[0], "tags", name)))
 				text_join(&devices, ",", device_of(lun));
 		if (devices)
-			command_add(steps, FIRST_NODE, text_printf("cmirrorctl domain %s %s %s",
-								   plan->vg, name, devices));
+			first_runs(steps, "cmirrorctl domain %s %s %s", plan->vg, name, devices);
 	}
 	if (plan->preferred &&
 	    !has_tag(layout, DOMAIN_TAG_PREFERRED, plan->preferred_line ? plan->preferred : NULL))
-		command_add(steps, FIRST_NODE, text_printf("cmirrorctl domain %s --prefer %s",
-							   plan->vg, plan->preferred));
+		first_runs(steps, "cmirrorctl domain %s --prefer %s", plan->vg, plan->preferred);
 }
 
 static struct vg_policy policy_of(const struct layout *layout)
@@ -133,8 +134,7 @@ static void policy_add(struct steps *steps)
 	if (has.fence_after_s != want->fence_after_s && (!has.fence_after_s || plan->failover_s))
 		text_add(&options, " --fence-after %u", want->fence_after_s);
 	if (options)
-		command_add(steps, FIRST_NODE,
-			    text_printf("cmirrorctl policy %s%s", plan->vg, options));
+		first_runs(steps, "cmirrorctl policy %s%s", plan->vg, options);
 }
 
 static const char *activation(const char *lv)
@@ -142,12 +142,18 @@ static const char *activation(const char *lv)
 	return text_printf("[ -b /dev/%s ] || lvchange -aly %s", lv, lv);
 }
 
+static uint64_t size_mib_of(const struct layout *layout, const struct plan_file_system *fs)
+{
+	return layout->fs_mib[fs - layout->plan->file_system];
+}
+
 /* Spare ones let nodes be added without a remount, unless they would fill the file system. */
 static unsigned int journal_count(const struct layout *layout, const struct plan_file_system *fs)
 {
 	unsigned int count = layout->node_count + SPARE_JOURNALS;
 
-	return fs->size_mib >= (uint64_t)count * MIB_PER_JOURNAL ? count : layout->node_count;
+	return size_mib_of(layout, fs) >= (uint64_t)count * MIB_PER_JOURNAL ? count :
+	       layout->node_count;
 }
 
 /* A second run formats an LV that still has the tag, unless it was formatted by hand since. */
@@ -159,10 +165,10 @@ static void gfs2_create(struct steps *steps, const struct plan_file_system *fs, 
 				       plan->cluster, fs->name, journal_count(layout, fs), lv);
 
 	if (!layout_lv_tags(layout, fs->name))
-		command_add(steps, FIRST_NODE, text_printf(
+		first_runs(steps,
 			"lvcreate -y -m%u -L %" PRIu64 "M -n %s --addtag " LV_TAG_UNFORMATTED " %s",
 			plan->sets_mirrors ? plan->mirrors : MAX(1, policy_of(layout).mirrors),
-			fs->size_mib, fs->name, plan->vg));
+			size_mib_of(layout, fs), fs->name, plan->vg);
 	else
 		step_add(steps, (struct step){
 			.hosts = FIRST_NODE, .text = text_printf("find no data on /dev/%s", lv),
@@ -234,6 +240,25 @@ static bool is_unformatted(const struct layout *layout, const struct plan_file_s
 	return strstr(layout_lv_tags(layout, fs->name) ?: LV_TAG_UNFORMATTED, LV_TAG_UNFORMATTED);
 }
 
+/* The mounted file system tells its own size, so a run that was interrupted is completed. */
+static void gfs2_grow(struct steps *steps, const struct plan_file_system *fs)
+{
+	const struct layout *layout = steps->layout;
+	uint64_t wanted_mib = size_mib_of(layout, fs), lv_mib = layout_lv_mib(layout, fs->name);
+	uint64_t fs_mib = 0;
+
+	if (!lv_mib)
+		return;
+	EACH_OF(node, layout, node)
+		fs_mib = MAX(fs_mib, doc_number(doc_get(node->facts, "mounted_mib"),
+						fs->mount_point));
+	if (wanted_mib > lv_mib)
+		first_runs(steps, "lvextend -L %" PRIu64 "M %s/%s", wanted_mib, layout->plan->vg,
+			   fs->name);
+	if (wanted_mib > (fs_mib ?: lv_mib) + GROUP_MIB + wanted_mib / OVERHEAD_SHARE)
+		first_runs(steps, "gfs2_grow -q %s", fs->mount_point);
+}
+
 void steps_add_volumes(struct steps *steps)
 {
 	const struct layout *layout = steps->layout;
@@ -255,10 +280,12 @@ void steps_add_volumes(struct steps *steps)
 		EACH_OF(fs, plan, file_system)
 			if (!setting_fstab_device(text, fs->mount_point))
 				text = setting_append(text, text_printf(
-					"/dev/%s/%s %s gfs2 " MOUNT_OPTIONS " 0 0", plan->vg,
-					fs->name, fs->mount_point));
+					"/dev/%s/%s %s gfs2 " SETTING_MOUNT_OPTIONS " 0 0",
+					plan->vg, fs->name, fs->mount_point));
 		step_add_file(steps, node, FSTAB, text);
 	}
-	EACH_OF(fs, plan, file_system)
+	EACH_OF(fs, plan, file_system) {
 		file_systems_mount(steps, fs, is_unformatted(layout, fs));
+		gfs2_grow(steps, fs);
+	}
 }

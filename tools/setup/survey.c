@@ -35,8 +35,10 @@ static const char *request_of(const struct plan *plan, bool reads_ends)
 	text_append(request, "names", plan->quorum_device.address ?: plan->quorum_device.name);
 	EACH_OF(lun, plan, lun)
 		text_append(request, "paths", lun->path);
+	EACH_OF(fs, plan, file_system)
+		text_append(request, "mount_points", fs->mount_point);
 	TEXT_EACH_WORD(name, "corosync dlm_controld lvmlockd cmirror-dlmd corosync-qdevice "
-		       "mkfs.gfs2 ipmitool", " ")
+		       "mkfs.gfs2 ipmitool sendmail", " ")
 		text_append(request, "programs", name);
 	text_append(request, "programs", plan->agent);
 	dump = json_dumps(request, DOC_DUMP_FLAGS);

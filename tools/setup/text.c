@@ -2,6 +2,7 @@
 #include "tools/setup/text.h"
 
 #include <ctype.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -86,6 +87,17 @@ const char *text_quote(const char *text)
 	}
 	*at = '\'';
 	return is_plain ? text : quoted;
+}
+
+const char *text_of_address(const struct sockaddr *address)
+{
+	char text[NI_MAXHOST];
+
+	if (!address || (address->sa_family != AF_INET && address->sa_family != AF_INET6) ||
+	    getnameinfo(address, address->sa_family == AF_INET ? sizeof(struct sockaddr_in) :
+			sizeof(struct sockaddr_in6), text, sizeof(text), NULL, 0, NI_NUMERICHOST))
+		return "";
+	return text_printf("%s", text);
 }
 
 const char *text_next_line(const char **rest)

@@ -35,6 +35,9 @@ const char *text_part(const char *text, size_t len);
 const char *text_trim(const char *text, const char *set);
 /* As one word for the shell. */
 const char *text_quote(const char *text);
+/* An IP address in numbers, or "" for anything else. */
+struct sockaddr;
+const char *text_of_address(const struct sockaddr *address);
 
 /* These advance *@rest, and return NULL at the end. */
 const char *text_next_line(const char **rest);

@@ -34,16 +34,6 @@ static void finding_add(void *doc, enum finding_id id, const char *text, const c
 
 #define SINK(doc) (&(struct finding_sink){ finding_add, (doc) })
 
-/* By the socket of its fencer, which costs less than a search of all processes. */
-static bool has_pacemaker(void)
-{
-	char *sockets = file_text("/proc/net/unix");
-	bool is_found = sockets && strstr(sockets, "stonith-ng");
-
-	free(sockets);
-	return is_found;
-}
-
 /* ---- in the check of corosync ---- */
 
 void survey_setup_start(void)
@@ -72,7 +62,8 @@ static void fencing_judge(json_t *answer, const struct nodelist *list, uint32_t 
 		survey_finding(answer, FINDING_FENCING_UNVERIFIED, NULL, DLM_CONF_FILE ": %s",
 			       cm_strerror(r));
 	else
-		fence_devices_judge(SINK(answer), &devices, targets, count, has_pacemaker());
+		fence_devices_judge(SINK(answer), &devices, targets, count,
+				    pacemaker_fencer_runs());
 	reply_free(&devices);
 }
 
@@ -122,7 +113,7 @@ static void units_judge(json_t *answer)
 	};
 	size_t count = CM_ARRAY_COUNT(units);
 
-	if (access("/run/systemd/system", F_OK) || has_pacemaker())
+	if (access("/run/systemd/system", F_OK) || pacemaker_fencer_runs())
 		return;
 	for (size_t i = 0; i < count; i++)
 		units[i].is_enabled = is_enabled(units[i].id);
@@ -249,7 +240,7 @@ static int setup_check(const char *unused, json_t *answer)
 
 	(void)unused;
 	units_judge(answer);
-	if (has_pacemaker())
+	if (pacemaker_fencer_runs())
 		pacemaker_volume_each(resource_add, answer);
 	own_settings_add(answer);
 	corosync_settings_add(doc_child(answer, "settings"));

@@ -25,6 +25,8 @@ static const struct absence {
 	  "upgrade the node with the older release, or stop its cmirrord and clvmd" },
 	{ "stopped", "unknown", FINDING_DAEMON_DOWN, "clvmd is not running",
 	  "start it there: systemctl start clvmd" },
+	{ "no-quorum", "unknown", FINDING_NO_QUORUM, "waits for quorum",
+	  "start the absent nodes; " IF_NODES_ARE_OFF },
 	{ "lost", "unknown", FINDING_NODE_LOST, "left the cluster, awaiting fencing", NULL },
 	{ "apart", "unknown", FINDING_NODE_UNKNOWN, "outside this partition",
 	  "start the node, or restore the cluster network" },

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/pacemaker.h"
+#include "lib/report/corosync_state.h"
 #include "lib/report/overview/merge.h"
 #include "lib/report/overview/overview.h"
 #include "lib/report/overview/packing.h"
@@ -23,6 +24,7 @@
 /* The rest of the 3 s is for merging and printing. */
 #define NODES_MS	2300U	/* from the start of the command, clvmd waits for the nodes */
 #define REPLY_MS	250U	/* after that, we wait for clvmd */
+#define COROSYNC_MS	2000U	/* without clvmd, we ask corosync instead */
 #define UNPACK_MS	400U
 #define UNPACK_CPU_MS	150U	/* at least, however late this process gets to run */
 #define SPENT_MAX_MS	500U	/* the nodes need the rest to report a daemon that hangs */
@@ -86,18 +88,38 @@ static json_t *answer_of(const struct object *node, uint64_t replied_ms, bool ha
 	return answer;
 }
 
-/* Without clvmd, this node knows neither its id nor the other nodes. */
-static json_t *failure_of(int result)
+/* At boot, clvmd starts only with quorum. Returns false if that is not why it is absent. */
+static bool absent_nodes_add(json_t *answers)
 {
-	json_t *answer = json_object();
+	struct corosync_state state;
+
+	corosync_state_read(&state, COROSYNC_MS);
+	for (uint32_t i = 0; state.lacks_quorum && i < state.node_count; i++) {
+		json_t *answer;
+
+		if (state.node[i].is_member)
+			continue;
+		answer = doc_append(answers, json_object());
+		doc_set_number(answer, "id", state.node[i].id);
+		doc_set_text(answer, "name", state.node[i].name);
+		doc_set_text(answer, "error", "apart");
+	}
+	return state.lacks_quorum;
+}
+
+/* Without clvmd, this node does not know its id. */
+static void failure_add(json_t *answers, int result)
+{
+	json_t *answer = doc_append(answers, json_object());
+	const char *word = result == -EINPROGRESS ? "slow" : "busy";
 	char name[256] = "";
 
+	if (result == -ECONNREFUSED)
+		word = pacemaker_is_standby() ? "own-standby" :
+		       absent_nodes_add(answers) ? "no-quorum" : "stopped";
 	(void)gethostname(name, sizeof(name) - 1);
 	doc_set_text(answer, "name", name);
-	doc_set_text(answer, "error", result == -EINPROGRESS ? "slow" : "busy");
-	if (result == -ECONNREFUSED)
-		doc_set_text(answer, "error", pacemaker_is_standby() ? "own-standby" : "stopped");
-	return answer;
+	doc_set_text(answer, "error", word);
 }
 
 static int answers_get(const char *socket, uint64_t end_ms, uint64_t slack_ms, json_t **out,
@@ -110,7 +132,7 @@ static int answers_get(const char *socket, uint64_t end_ms, uint64_t slack_ms, j
 
 	end_ms += slack_ms + UNPACK_MS;
 	if (r || !reply.count)
-		doc_append(answers, failure_of(r));
+		failure_add(answers, r);
 	for (size_t i = 0; !r && i < reply.count; i++)
 		doc_append(answers, answer_of(&reply.object[i], replied_ms,
 					      cm_clock_ms() < end_ms || cpu_ms() < cpu_end_ms));

@@ -10,13 +10,18 @@ fs_dir=/srv/data
 
 # The rig's power switch behind the arguments of IPMI. A wrong password is repeated in the error.
 setup_agent() {
+	echo secret > "$RIG_DIR/bmc-password"
 	cat > "$RIG_DIR/fence_ipmilan" <<-'END'
 		#!/bin/bash
 		args=$(cat) node=$(hostname)
 		victim=$(sed -n 's/^ip=bmc//p' <<< "$args")
-		grep -qx username=admin <<< "$args" && grep -qx password=secret <<< "$args" ||
+		grep -qx username=admin <<< "$args" &&
+			grep -qx "password=$(< /host/bmc-password)" <<< "$args" ||
 			{ echo "Login failed with" $(grep password <<< "$args") >&2; exit 1; }
-		! grep -qx action=status <<< "$args" || exit 0
+		if grep -qx action=status <<< "$args"; then
+			[ ! -e "/host/off-$victim" ] || exit 2
+			exit 0
+		fi
 		RIG_NODE=${node#n} /host/rig/node/fence <<< "node=$victim"
 	END
 	on_all 'rm -f /usr/sbin/fence_ipmilan && install /host/fence_ipmilan /usr/sbin'
