@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
-// The buttons that change something, their confirmation and their results.
+// The buttons that change something, and their confirmation.
 import { byId, h, render } from "./dom.js";
-import { callAction, explain, isUnanswered } from "./service.js";
-import { banner } from "./widgets.js";
+import { isRunning, track } from "./results.js";
+import { callAction } from "./service.js";
+import { banner, unreachingNodes } from "./widgets.js";
 
 // By D-Bus method. In the texts, {} stands for the name of the array or mirror.
 const ACTIONS = {
@@ -31,18 +32,11 @@ const ACTIONS = {
 
 /** @typedef {keyof typeof ACTIONS} Method */
 
-/** @type {Map<string, { word: string, title: string, details: string }>} by target */
-const results = new Map();
+/** @type {{ method: Method, target: string } | null} what the dialog asks about */
+let asked = null;
 
 /** @type {(text: string, name: string) => string} */
 const fill = (text, name) => text.split("{}").join(name);
-
-/** @param {string} target */
-function isRunning(target) {
-	const result = results.get(target);
-
-	return result !== undefined && result.word === "running";
-}
 
 /**
  * Not the attribute "disabled", which would take the keyboard focus away.
@@ -58,41 +52,56 @@ export function actionButton(method, target, name, isEnabled) {
 	}, label);
 }
 
-export function renderResults() {
-	render("results", ...[...results].map(([target, { word, title, details }]) =>
-		banner(word, title, details, !isRunning(target) &&
-			h("button", { class: "link", "data-dismiss": target }, "Dismiss"))));
-}
-
-/** @param {string} target */
-export function dismissResult(target) {
-	results.delete(target);
-}
-
-/** @type {(array: StorageArray | undefined) => Content[]} */
-function prediction(array) {
-	if (!array || !array.if_lost)
-		return [banner("unknown", "The effect on the LVs is unknown", "", false)];
-	const { counts, lvs } = array.if_lost;
+/** @type {(view: ClusterView, array: StorageArray) => Content[]} */
+function offlinePrediction({ doubts }, { name, if_lost: loss, offline_refusals: refusals }) {
+	if (!loss)
+		return [banner("unknown", "The effect on the LVs is unknown")];
+	const { counts, lvs } = loss;
 	const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
 	const more = total - counts.continues - lvs.length;
 	const lines = lvs.map(lv => `${lv.name}: ${lv.outcome}; ${lv.text}`);
+	const isUncertain = doubts.length > 0;
 
 	if (more > 0)
 		lines.push(`and ${more} more`);
-	return [banner(lvs.length ? "warning" : "ok",
-		`Without ${array.name}, ${counts.continues} of ${total} LVs continue`,
-		lines.join("\n"), false)];
+	return [
+		refusals.length > 0 &&
+			banner("failed", "This will be refused", refusals.join("\n")),
+		isUncertain && banner("warning", "The prediction is UNCERTAIN", doubts.join("\n")),
+		banner(lvs.length ? "warning" : isUncertain ? "unknown" : "ok",
+			`Without ${name}, ${counts.continues} of ${total} LVs ` +
+				(isUncertain ? "may continue" : "continue"), lines.join("\n")),
+	];
 }
 
-/** @type {(method: Method, name: string, array?: StorageArray) => Promise<boolean>} */
-function askUser(method, name, array) {
+/** @type {(array: StorageArray) => Content[]} */
+function onlinePrediction(array) {
+	const nodes = unreachingNodes(array);
+
+	return [nodes && banner("warning", `${array.name} is unreachable from ${nodes}`,
+		"Its legs will stay out of use until that ends.")];
+}
+
+/** @param {ClusterView | null} view null while the page is out of date */
+export function renderPrediction(view) {
+	const array = view?.arrays.find(({ selector }) => selector === asked?.target);
+
+	if (!asked || asked.method === "StartScrub")
+		render("prediction");
+	else if (!view || !array)
+		render("prediction", banner("unknown", "The effect on the LVs is unknown"));
+	else
+		render("prediction", ...asked.method === "SetArrayOffline" ?
+			offlinePrediction(view, array) : onlinePrediction(array));
+}
+
+/** @type {(method: Method, name: string) => Promise<boolean>} */
+function askUser(method, name) {
 	const dialog = /** @type {HTMLDialogElement} */ (byId("dialog"));
 	const { label, title, effect } = ACTIONS[method];
 
 	render("question", `${fill(title, name)}?`);
 	render("effect", fill(effect, name));
-	render("prediction", ...method === "SetArrayOffline" ? prediction(array) : []);
 	render("confirm", label);
 	byId("confirm").className = method === "SetArrayOffline" ? "destructive" : "primary";
 	dialog.returnValue = "";
@@ -102,36 +111,24 @@ function askUser(method, name, array) {
 	});
 }
 
-/** @type {(button: HTMLElement, arrays: StorageArray[], onChange: () => void) => Promise<void>} */
-export async function runAction(button, arrays, onChange) {
+/** @type {(button: HTMLElement, onChange: () => void) => Promise<void>} */
+export async function runAction(button, onChange) {
 	const method = /** @type {Method} */ (button.dataset.method);
 	const { target = "", name = "" } = button.dataset;
-	const request = fill(ACTIONS[method].title, name);
-	/** @type {(word: string, title: string, details: string) => void} */
-	const report = (word, title, details) => {
-		results.set(target, { word, title, details });
-		onChange();
-	};
+	const { title, done } = ACTIONS[method];
 
-	if (button.getAttribute("aria-disabled") === "true" ||
-		!await askUser(method, name, arrays.find(array => array.selector === target)))
+	if (button.getAttribute("aria-disabled") === "true")
 		return;
-	for (const [key, { word }] of results)
-		if (word === "ok")
-			results.delete(key);
-	report("running", `${request}: in progress`, "");
-	try {
-		// These name what still uses an array that is about to be switched off.
-		const warnings = (await callAction(method, target)).match(/^WARNING: .*/gm);
+	asked = { method, target };
+	const isConfirmed = await askUser(method, name);
 
-		if (warnings)
-			report("warning", `${request}: done, with warnings`, warnings.join("\n"));
-		else
-			report("ok", fill(ACTIONS[method].done, name), "");
-	} catch (error) {
-		if (isUnanswered(error))
-			report("unknown", `${request}: result unknown`, explain(error));
-		else
-			report("failed", `${request}: failed`, explain(error));
-	}
+	asked = null;
+	if (!isConfirmed)
+		return;
+	const ended = track(target, { request: fill(title, name), done: fill(done, name),
+		awaitsLegs: method === "SetArrayOnline" }, id => callAction(method, target, id));
+
+	onChange();
+	await ended;
+	onChange();
 }

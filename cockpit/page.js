@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 // Polls the cluster view while the page is visible, and handles input.
-import { dismissResult, renderResults, runAction } from "./actions.js";
+import { renderPrediction, runAction } from "./actions.js";
 import { byId, render } from "./dom.js";
 import { dateTime } from "./format.js";
+import { dismissResult, pollResults, renderResults } from "./results.js";
 import { SECTIONS } from "./sections.js";
 import { explain, getView } from "./service.js";
 import { followTheme } from "./theme.js";
@@ -23,11 +24,14 @@ let isPolling = false;
 function update() {
 	const isCurrent = !failure && Date.now() - receivedMs < OUTDATED_MS;
 
-	renderResults();
+	renderResults(view && isCurrent ? view.arrays : []);
+	renderPrediction(isCurrent ? view : null);
 	render("connection", !isCurrent && banner("warning",
 		view ? "This page is out of date" : "The state of the cluster is unknown",
 		failure || "Waiting for an answer from cmirror-dbusd."));
 	render("health", state(view && isCurrent ? view.health : "unknown"));
+	// The summary of OK has its caveats. That of a problem repeats the first one.
+	render("summary", isCurrent && view?.health === "ok" && view.summary);
 	render("updated", view && `Updated ${dateTime(receivedMs / 1000)}`);
 	if (!view)
 		return;
@@ -54,6 +58,7 @@ function onFailure(error) {
 function poll() {
 	if (cockpit.hidden)
 		return;
+	pollResults();
 	if (!isPolling) {
 		isPolling = true;
 		getView().then(onView).catch(onFailure).finally(() => { isPolling = false; });
@@ -69,7 +74,7 @@ function onClick({ target }) {
 	const { method, expand, dismiss } = target.dataset;
 
 	if (method)
-		runAction(target, view ? view.arrays : [], update);
+		runAction(target, update);
 	else if (dismiss)
 		dismissResult(dismiss);
 	else if (expand && !expanded.delete(expand))

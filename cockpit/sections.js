@@ -32,8 +32,12 @@ function emptyNote(view, what) {
 /** @type {Section} */
 function problems(view, { expanded }) {
 	const [shown, more] = shorten("problems", view.problems, 3, expanded);
+	const [notices, moreNotices] = shorten("notices", view.notices, 0, expanded);
 
-	return [...shown.map(({ severity, text, advice }) => banner(severity, text, advice)), more];
+	return [...shown.map(({ severity, text, advice }) => banner(severity, text, advice)), more,
+		...notices.map(({ accepted, text, advice }) =>
+			banner("notice", `${accepted ? "Accepted" : "Notice"}: ${text}`, advice)),
+		moreNotices];
 }
 
 /** @type {(array: StorageArray, isEnabled: boolean) => Content[]} */
@@ -97,28 +101,65 @@ function scrubCell({ scrub }) {
 	];
 }
 
-/** @param {Mirror} mirror */
-function statesOf({ health, legs, scrub }) {
-	return [health, ...legs.map(leg => leg.state), scrub ? scrub.result : ""];
+/**
+ * The worst problem that names each LV. The view has the worst first.
+ * @param {ClusterView} view
+ */
+function problemsByLv({ problems: all }) {
+	return new Map(all.toReversed().flatMap(problem => problem.lvs.map(lv => [lv, problem])));
 }
 
-/** @type {(mirror: Mirror, filter: string) => boolean} */
-function matches(mirror, filter) {
-	const text = [mirror.name, ...statesOf(mirror), ...mirror.active_on,
+/**
+ * An LV with a problem is not shown as good, even if its legs are equal.
+ * @type {(word: string, problem: Problem | undefined) => Content[]}
+ */
+function healthCell(word, problem) {
+	if (!problem || rank(word) <= rank(problem.severity))
+		return [state(word)];
+	return [state(problem.severity, problem.kind.replace(/-/g, " ")),
+		note(word.replace(/-/g, " "))];
+}
+
+/** @typedef {{ mirror: Mirror, health: string, problem: Problem | undefined }} Listed */
+
+/** @param {Listed} listed */
+function statesOf({ mirror: { legs, scrub }, health, problem }) {
+	return [health, ...legs.map(leg => leg.state), scrub?.result ?? "",
+		problem?.severity ?? ""];
+}
+
+/** @type {(listed: Listed, filter: string) => boolean} */
+function matches(listed, filter) {
+	const { mirror, problem } = listed;
+	const text = [mirror.name, ...statesOf(listed), problem?.kind, ...mirror.active_on,
 		...mirror.legs.map(leg => leg.array)].join(" ").toLowerCase();
 
 	return filter.toLowerCase().split(/\s+/).every(word => text.includes(word));
 }
 
+/**
+ * The store of a snapshot is a mirror too. Equal legs mean nothing once the snapshot is invalid.
+ * @type {(view: ClusterView) => Listed[]}
+ */
+function mirrorsListed(view) {
+	const problemOf = problemsByLv(view);
+	const invalid = new Set(view.snapshots.filter(({ health }) => health === "invalid")
+		.map(({ name }) => name));
+
+	return view.mirrors.map(mirror => ({ mirror, problem: problemOf.get(mirror.name),
+		health: invalid.has(mirror.name) ? "invalid" : mirror.health }));
+}
+
 /** @type {Section} */
 function mirrors(view, { isCurrent, filter, expanded }) {
-	const sorted = view.mirrors.filter(mirror => matches(mirror, filter))
-		.map(mirror => ({ mirror, worst: Math.min(...statesOf(mirror).map(rank)) }))
+	const sorted = mirrorsListed(view).filter(listed => matches(listed, filter))
+		.map(listed => ({ ...listed, worst: Math.min(...statesOf(listed).map(rank)) }))
 		.sort((a, b) => a.worst - b.worst);
 	const [shown, more] = shorten("mirrors", sorted, 10, expanded);
-	const rows = shown.map(({ mirror }) => row(mirror.name,
-		[mirror.name, note(size(mirror.size_bytes))], state(mirror.health),
-		legsCell(mirror), syncCell(mirror),
+	const hidden = sorted.slice(shown.length).filter(({ problem }) => problem).length;
+	const rows = shown.map(({ mirror, health, problem }) => row(mirror.name,
+		[mirror.name, note(size(mirror.size_bytes))], healthCell(health, problem),
+		legsCell(mirror), health === "invalid" ? null : syncCell(mirror),
 		[...activeCell(view, mirror.active_on), note(mirror.exclusive && "exclusive")],
 		scrubCell(mirror), actionButton("StartScrub", mirror.name, mirror.name,
 			isCurrent && (!mirror.scrub || mirror.scrub.state === "idle"))));
@@ -126,7 +167,8 @@ function mirrors(view, { isCurrent, filter, expanded }) {
 	if (!rows.length)
 		return [filter ? note("No mirror matches.") : emptyNote(view, "mirrors")];
 	return [table(["Mirror", "State", "Legs", "Regions", "Active on", "Last scrub",
-		actionsHeading()], rows), more];
+		actionsHeading()], rows), more,
+		hidden > 0 && state("warning", `${hidden} more with a problem`)];
 }
 
 /** @type {(value: number | null, label: string, suffix: string) => Content[]} */
@@ -149,10 +191,15 @@ function moves(view, { expanded }) {
 
 /** @type {Section} */
 function snapshots(view, { expanded }) {
-	const sorted = [...view.snapshots].sort((a, b) => rank(a.health) - rank(b.health));
+	const problemOf = problemsByLv(view);
+	/** @param {Snapshot} snapshot */
+	const worst = ({ name, health }) =>
+		Math.min(rank(health), rank(problemOf.get(name)?.severity ?? ""));
+	const sorted = view.snapshots.toSorted((a, b) => worst(a) - worst(b));
 	const [shown, more] = shorten("snapshots", sorted, 10, expanded);
 	const rows = shown.map(snapshot => row(snapshot.name, snapshot.name,
-		[state(snapshot.health), note(snapshot.merging && "merging")], snapshot.origin,
+		[...healthCell(snapshot.health, problemOf.get(snapshot.name)),
+			note(snapshot.merging && "merging")], snapshot.origin,
 		progress(snapshot.used_percent, "Used", ` of ${size(snapshot.store_bytes)}`),
 		activeCell(view, snapshot.active_on)));
 

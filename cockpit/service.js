@@ -33,14 +33,35 @@ export async function getView() {
 /**
  * Calls as root with administrative access. Otherwise polkit decides, but Cockpit cannot show its
  * password prompt. The channel is new, because that access may have changed.
- * @type {(method: string, target: string) => Promise<string>}
+ * @type {(method: string, target: string, id: string) => Promise<string>}
  */
-export async function callAction(method, target) {
+export async function callAction(method, target, id) {
 	const client = cockpit.dbus(NAME, { bus: "system", superuser: "try" });
-	const args = [target, { "auth.no_user_interaction": { t: "b", v: true } }];
+	const args = [target,
+		{ "auth.no_user_interaction": { t: "b", v: true }, "id": { t: "s", v: id } }];
 
 	try {
 		return (await client.call(PATH, MANAGER, method, args, { type: "sa{sv}" }))[0];
+	} finally {
+		client.close();
+	}
+}
+
+/**
+ * The reply to an action that an earlier page has started, or null while it runs.
+ * @type {(id: string) => Promise<string | null>}
+ */
+export async function getResult(id) {
+	const client = cockpit.dbus(NAME, { bus: "system" });
+
+	try {
+		return (await client.call(PATH, MANAGER, "GetResult", [id], { type: "s" }))[0];
+	} catch (error) {
+		const { name, problem } = /** @type {BusError} */ (error);
+
+		if (problem || name === `${NAME}.Error.Pending`)
+			return null;
+		throw error;
 	} finally {
 		client.close();
 	}
@@ -53,7 +74,7 @@ export async function callAction(method, target) {
 export function isUnanswered(error) {
 	const { name, problem } = /** @type {BusError} */ (error);
 
-	return problem ? problem !== "not-found" : /\.(NoReply|Timeout)$/.test(name || "");
+	return problem ? problem !== "not-found" : /\.(NoReply|Timeout|UnknownId)$/.test(name || "");
 }
 
 /** @param {unknown} error */

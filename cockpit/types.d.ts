@@ -20,7 +20,10 @@ interface BusError {
 interface ClusterView {
 	format: number;
 	health: string;
+	summary: string;
 	problems: Problem[];
+	notices: Problem[];
+	doubts: string[];
 	nodes: { name: string; state: string; reason: string | null }[];
 	arrays: StorageArray[];
 	mirrors: Mirror[];
@@ -30,9 +33,12 @@ interface ClusterView {
 }
 
 interface Problem {
+	kind: string;
 	severity: string;
 	text: string;
 	advice: string;
+	lvs: string[];
+	accepted?: boolean;
 }
 
 interface StorageArray {
@@ -42,6 +48,7 @@ interface StorageArray {
 	mirrors: number;
 	legs: Record<string, number>;
 	reach: Record<string, string>;
+	offline_refusals: string[];
 	if_lost?: {
 		counts: Record<string, number> & { continues: number };
 		lvs: { name: string; outcome: string; text: string }[];

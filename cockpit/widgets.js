@@ -45,6 +45,16 @@ export function banner(word, title, ...details) {
 		h("div", {}, ...details));
 }
 
+/**
+ * The names of the nodes on which an array fails, or "".
+ * @param {StorageArray} array
+ */
+export function unreachingNodes({ reach }) {
+	return Object.keys(reach)
+		.filter(node => ["hung", "partial", "unreachable"].includes(reach[node]))
+		.join(", ");
+}
+
 /** @type {(name: string, label: string) => Element} */
 function toggle(name, label) {
 	return h("button", { class: "link", "data-expand": name }, label);
@@ -73,6 +83,10 @@ export function row(key, heading, ...cells) {
 export function table(headings, rows) {
 	const cells = headings.map(heading => h("th", { scope: "col" }, ...[heading].flat()));
 
+	// A narrow page shows each row as a list, in which every cell needs its own heading.
+	for (const { children } of rows)
+		[...children].forEach((cell, index) => cell.setAttribute("data-label",
+			cells[index].firstChild?.nodeValue ?? ""));
 	return h("table", {}, h("thead", {}, h("tr", {}, ...cells)), h("tbody", {}, ...rows));
 }
 

@@ -17,12 +17,45 @@
 #define PERSON_WAIT_MS	300000u	/* for a password */
 #define LOOK_EVERY_MS	500u
 
+/* Only those of authorized callers are kept, so that nobody else can displace them. */
+static void result_keep(const struct action *action, DBusMessage *reply)
+{
+	struct result *result = action->service->result;
+
+	if (!*action->id || action->stage < ACTION_QUEUED)
+		return;
+	if (result[RESULTS_KEPT - 1].reply)
+		dbus_message_unref(result[RESULTS_KEPT - 1].reply);
+	memmove(result + 1, result, (RESULTS_KEPT - 1) * sizeof(*result));
+	memcpy(result->id, action->id, sizeof(result->id));
+	result->reply = dbus_message_ref(reply);
+}
+
+DBusMessage *action_result(const struct service *s, const struct caller *caller, const char *id)
+{
+	for (struct list *link = s->actions.next; *id && link != &s->actions; link = link->next)
+		if (!strcmp(action_at(link)->id, id))
+			return msg_error(caller, IFACE_ERROR_PENDING, "that call has not ended");
+	for (size_t i = 0; i < RESULTS_KEPT && s->result[i].reply; i++)
+		if (!strcmp(s->result[i].id, id))
+			return msg_return_again(caller, s->result[i].reply);
+	return msg_error(caller, IFACE_ERROR_UNKNOWN_ID, "the service does not know that call");
+}
+
+void action_results_free(struct service *s)
+{
+	for (size_t i = 0; i < RESULTS_KEPT && s->result[i].reply; i++)
+		dbus_message_unref(s->result[i].reply);
+}
+
 static void action_end(struct action *action, DBusMessage *reply)
 {
 	struct service *s = action->service;
 
-	if (reply)
+	if (reply) {
+		result_keep(action, reply);
 		bus_reply(&s->bus, &action->caller, reply);
+	}
 	if (s->ordered == action)
 		s->ordered = NULL;
 	if (s->running == action)
@@ -102,11 +135,11 @@ void actions_drop(struct service *s)
 /* ---- the call ---- */
 
 /* @iter is at the options. As in UDisks2, those that are not known are ignored. */
-static bool forbids_interaction(DBusMessageIter *iter)
+static void options_take(struct action *action, DBusMessageIter *iter)
 {
 	DBusMessageIter all, entry, value;
-	dbus_bool_t is_set = FALSE;
-	const char *key;
+	dbus_bool_t is_set;
+	const char *key, *id;
 
 	for (dbus_message_iter_recurse(iter, &all); dbus_message_iter_get_arg_type(&all);
 	     (void)dbus_message_iter_next(&all)) {
@@ -115,10 +148,16 @@ static bool forbids_interaction(DBusMessageIter *iter)
 		(void)dbus_message_iter_next(&entry);
 		dbus_message_iter_recurse(&entry, &value);
 		if (!strcmp(key, "auth.no_user_interaction") &&
-		    dbus_message_iter_get_arg_type(&value) == DBUS_TYPE_BOOLEAN)
+		    dbus_message_iter_get_arg_type(&value) == DBUS_TYPE_BOOLEAN) {
 			dbus_message_iter_get_basic(&value, &is_set);
+			action->is_interactive &= !is_set;
+		} else if (!strcmp(key, "id") && order_is_command(&action->order) &&
+			   dbus_message_iter_get_arg_type(&value) == DBUS_TYPE_STRING) {
+			dbus_message_iter_get_basic(&value, &id);
+			if (strlen(id) < sizeof(action->id))
+				memcpy(action->id, id, strlen(id) + 1);
+		}
 	}
-	return is_set;
 }
 
 /* A name that does not fit leaves the target empty, and so invalid. */
@@ -154,8 +193,8 @@ static void arguments_take(struct action *action, enum method_id id, DBusMessage
 	} else if (order_is_command(&action->order)) {
 		target_take(action, &iter);
 	}
-	action->is_interactive = dbus_message_get_allow_interactive_authorization(call) &&
-				 !forbids_interaction(&iter);
+	action->is_interactive = dbus_message_get_allow_interactive_authorization(call);
+	options_take(action, &iter);
 }
 
 /* Refuses the last action that has not begun, which may be @new itself. */

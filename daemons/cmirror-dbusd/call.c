@@ -149,6 +149,11 @@ static DBusMessage *do_get_stats(const struct call *call)
 	return reply;
 }
 
+static DBusMessage *do_get_result(const struct call *call)
+{
+	return action_result(call->service, &call->caller, text_arg(call, 0));
+}
+
 /* Of the methods that are answered at once. */
 static DBusMessage *(*const answers[METHOD_COUNT])(const struct call *call) = {
 	[METHOD_INTROSPECT] = do_introspect,
@@ -157,6 +162,7 @@ static DBusMessage *(*const answers[METHOD_COUNT])(const struct call *call) = {
 	[METHOD_SET] = do_property,
 	[METHOD_LOOK_UP] = do_look_up,
 	[METHOD_GET_STATS] = do_get_stats,
+	[METHOD_GET_RESULT] = do_get_result,
 };
 
 /* In @only; a call need not name an interface. */

@@ -84,6 +84,7 @@ const struct iface iface_manager = {
 	},
 	.method = (const struct method[]){
 		{ "GetClusterView", METHOD_GET_CLUSTER, .out = { "s", "json" } },
+		{ "GetResult", METHOD_GET_RESULT, { { "s", "id" } }, { "s", "output" } },
 		{ "LookUpByLvmId", METHOD_LOOK_UP, { { "s", "key" } }, { "o", "mirror" } },
 		{ "SetArrayOffline", METHOD_OFFLINE, COMMAND("array") },
 		{ "SetArrayOnline", METHOD_ONLINE, COMMAND("array") },

@@ -159,6 +159,7 @@ void service_close(struct service *s)
 	feed_close(&s->feed);
 	feed_close(&s->runner);
 	objects_forget(s);
+	action_results_free(s);
 	scene_free(s->scene);
 	feed_close(&s->cluster.feed);
 	free(s->cluster.json);

@@ -18,6 +18,8 @@
 #include "daemons/cmirror-dbusd/feed.h"
 
 #define SERVICE_FRESH_MS	10000u	/* an older report is not shown */
+#define ACTION_ID_BYTES		65U
+#define RESULTS_KEPT		32U
 
 struct service {
 	struct loop *loop;
@@ -51,6 +53,10 @@ struct service {
 	struct feed runner;
 	struct action *running;	/* likewise, with the runner */
 	struct loop_timer action_timer;
+	struct result {
+		char id[ACTION_ID_BYTES];
+		DBusMessage *reply;
+	} result[RESULTS_KEPT];	/* of the last actions with an id, the newest first */
 
 	bool was_ready;
 	struct cm_errmsg why;	/* the loop was stopped with 1 */
@@ -97,6 +103,7 @@ struct action {
 	struct caller caller;
 	const char *method;		/* its name */
 	char name[REPORT_TEXT_BYTES];	/* of the mirror or array */
+	char id[ACTION_ID_BYTES];	/* by which the caller can ask again, or "" */
 	struct order order;
 	bool is_interactive;
 	uint32_t uid;			/* after ACTION_USER */
@@ -116,6 +123,9 @@ void actions_drop(struct service *s);
 /* @call is one of @method, with the right signature. A command has no @mirror. */
 void action_begin(struct service *s, const struct caller *caller, const struct method *method,
 		  const struct report_mirror *mirror, DBusMessage *call);
+/* The reply to GetResult: that of the action @id, or an error that says why there is none. */
+DBusMessage *action_result(const struct service *s, const struct caller *caller, const char *id);
+void action_results_free(struct service *s);
 /* The reader is idle. */
 void actions_order(struct service *s);
 /* Give the runner its next command, if it has none. */

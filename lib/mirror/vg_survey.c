@@ -103,7 +103,7 @@ static int by_free_space(const void *one, const void *other)
 /* The i largest domains hold at most i legs of each mirror, so the others must hold the rest. */
 static void space_sum(struct vg_survey *survey, uint32_t legs)
 {
-	uint64_t rest = 0, extents = UINT64_MAX;
+	uint64_t rest = 0, extents = UINT64_MAX, usable, used;
 
 	qsort(survey->domain, survey->domain_count, sizeof(*survey->domain), by_free_space);
 	for (uint32_t i = 0; i < survey->domain_count; i++)
@@ -114,6 +114,10 @@ static void space_sum(struct vg_survey *survey, uint32_t legs)
 		rest -= i < survey->domain_count ? survey->domain[i].free_extents : 0;
 	}
 	survey->mirror_free_bytes = without_log(survey, extents) * survey->extent_bytes;
+	/* A VG that cannot have mirrors at all is measured by its free extents. */
+	usable = survey->domain_count < legs ? survey->free_extents : legs * extents;
+	used = survey->extent_count - MIN(survey->extent_count, survey->free_extents);
+	survey->used_percent = used ? (uint32_t)(100 * used / (used + usable)) : 0;
 }
 
 uint64_t vg_survey_largest(const struct vg_survey *survey, uint32_t legs)

@@ -45,6 +45,7 @@ struct vg_survey {
 	bool has_dlm_locks;
 	uint64_t extent_bytes, extent_count, free_extents;
 	uint64_t mirror_free_bytes;	/* the sum of the sizes of all mirrors that still fit */
+	uint32_t used_percent;		/* without free space that no mirror can use */
 	uint32_t domain_count, lv_count, violation_count;
 	struct survey_domain *domain;	/* the one with the most free space first */
 	struct survey_lv *lv;		/* the visible ones */

@@ -56,6 +56,9 @@ static const struct {
 	ROW(NOT_RECONNECTED, "not-reconnected", WARNING, FAULT, ASK_DOCTOR),
 	ROW(WARNING, "warning", WARNING, FAULT, ASK_DOCTOR),
 
+	ROW(VG_FULL, "vg-full", WARNING, RISK,
+	    "add a LUN on each array, or remove LVs; if it is meant to be full: cmirrorctl "
+	    "accept-risk vg-full"),
 	ROW(FENCING_MISSING, "fencing-missing", CRITICAL, RISK,
 	    "start Pacemaker, with a fence device; or name an agent in /etc/dlm/dlm.conf, and "
 	    "restart corosync"),

@@ -62,7 +62,8 @@ is 'all is what the smaller array has left' "$(grep -oE -- '-L [0-9]+M' <<< "$st
 changes 'member(3)' agent s/400M/all/
 like 'also of a file system that exists' "$steps" 'lvextend -L 992M'
 changes 'member(3) | .luns[0].free_mib = 8' agent s/400M/all/
-is 'until nothing is left' "$steps" "$kept"
+is 'until nothing is left, which health then accepts' "$steps" \
+	$'node-1: vgchange --addtag cmirror_accept=vg-full:vg vg\n'"$kept"
 
 differs 'member(3)' s/400M/300M/ 'data has 400M, and GFS2 cannot shrink'
 differs 'member(3) | .vg.pvs += set(["/dev/mapper/hb1"])' '' 'has the PV /dev/mapper/hb1'

@@ -64,13 +64,21 @@ is 'and online' "$(manage 0 SetArrayOnline /dev/sdb)" "('leg online /dev/sdb\\n'
 like 'cmirrorctl refuses' "$(manage 0 SetArrayOffline @last)" \
 	'Failed: SetArrayOffline of @last: vg/data: its last leg$'
 mkfifo gate
-manage 0 SetArrayOffline @slow > /dev/null &
+with_id() { call "$1" $top/Manager .Manager.SetArrayOffline "'$2'" "{'id': <'$3'>}"; }
+result_of() { call 65534 $top/Manager .Manager.GetResult "'$1'"; }
+with_id 0 @last refused > /dev/null
+like 'a refusal can be asked for again' "$(result_of refused)" 'Failed: .*its last leg$'
+with_id 65534 @used denied > /dev/null
+like 'but not that of a stranger' "$(result_of denied)" UnknownId
+with_id 0 @slow slow > /dev/null &
 within 10 grep -q @slow commands
+like 'a call that runs has no result yet' "$(result_of slow)" Pending
 manage 0 StartScrub vg/next > queued &
 is 'a slow command does not hold the reader' "$(act 0 Dump)" "('log=a\\n',)"
 is 'the next command waits for it' "$(grep -c next commands)" 0
 echo 1<> gate
 soon 'and then runs' grep -q 'scrub start vg/next' queued
+is 'the slow one has its result now' "$(result_of slow)" "('leg offline @slow\\n',)"
 : > commands
 for bad in '' @ --overwrite @a,@b '@a b' '$HOME' "$(printf %0300d 0)"; do
 	like "'${bad:0:12}' is no array" "$(manage 0 SetArrayOnline "$bad")" InvalidArgs

@@ -13,7 +13,7 @@ static void report_print(const struct screen *screen, const struct report *repor
 	print_status(screen, report);
 	print_stock(screen, report);
 	print_events(screen, report, 3);
-	print_top(screen, report, report, 1000);
+	print_top(screen, report, report, 1000, NULL);
 	(void)print_plugin(screen->out, report);
 	print_json(screen->out, report);
 	print_metrics(screen->out, report, reply);

@@ -53,10 +53,15 @@ act() {
 	result_is "$3"
 }
 result_is() {
-	browser_wait '#results' Dismiss
+	browser_wait '#results' "$1.*Dismiss"
 	browser_screenshot result
-	browser_shows '#results' "$1"
 	browser_click '#results button'
+}
+reload() {
+	browser_call POST /refresh '{}'
+	browser_frame "$frame"
+	browser_wait "$east" east
+	browser_js 'window.sameDocument = true'
 }
 count_is() { [ "$(browser_count "$1")" = "$2" ] || die "$(browser_count "$1") times $1, not $2"; }
 
@@ -123,17 +128,75 @@ offline_by_keyboard() {
 	result_is 'The legs on east were taken offline'
 	legs_are 'offline current'
 	outage_nodes='2 3' legs_are 'offline current' vg/guest
-	act "$west" SetArrayOffline 'Take west offline: failed vg/.*leg'
-	act "$east" SetArrayOnline 'brought online'
+	browser_click "$west [data-method=SetArrayOffline]"
+	browser_shows '#prediction' 'will be refused vg/data: no current leg would remain'
+	browser_click '#confirm'
+	browser_wait '#results' Dismiss
+	reload
+	result_is 'Take west offline: failed vg/.*leg'
+	array_fail a
+	browser_wait "$east" unreachable
+	browser_click "$east [data-method=SetArrayOnline]"
+	browser_shows '#prediction' 'east is unreachable from n1'
+	browser_click '#confirm'
+	browser_wait '#results' 'its legs stay out of use It is unreachable from n1'
+	array_restore a
+	result_is 'brought online'
 	browser_wait '#health' OK
 	legs_wait 'current current'
 }
 
 # The snapshot's store is on this array, so the administrator must not switch it off.
 offline_with_warning() {
-	act "$west" SetArrayOffline 'with warnings WARNING: snapshot.* WARNING: other devices'
+	browser_shows '#summary' '1 LV unmirrored or with an accepted risk'
+	# The command cannot end before the page that has started it is gone.
+	on 1 pkill -STOP -x cmirrord
+	browser_click "$west [data-method=SetArrayOffline]"
+	browser_click '#confirm'
+	wait_for 30 'the command' on 1 pgrep -f "'cmirrorctl le[g]'"
+	browser_call POST /url '{url: "about:blank"}'
+	on 1 pkill -CONT -x cmirrord
+	browser_call POST /back '{}'
+	reload
+	result_is 'with warnings WARNING: snapshot.* WARNING: other devices'
 	browser_wait "$west" 'Bring online'
 	act "$west" SetArrayOnline 'brought online'
+	browser_wait '#health' OK
+}
+
+legs_differ() {
+	browser_click "$east [data-method=SetArrayOffline]"
+	browser_wait '#prediction' '^Without east, [0-9]+ of [0-9]+ LVs continue'
+	on 2 'dd if=/dev/urandom of=/dev/mapper/vg-guest_mimage_1 bs=4k seek=9 count=1 oflag=direct \
+		status=none && cmirrorctl scrub start vg/guest'
+	browser_wait '#prediction' 'UNCERTAIN vg/guest.* may continue'
+	browser_click '#cancel'
+	count_is "$guest td:first-of-type .good" 0
+}
+
+phone() {
+	browser_call POST /window/rect '{width: 390, height: 844}'
+	browser_js 'document.documentElement.style.width = "390px"'
+	browser_screenshot phone
+	[ "$(browser_js 'return [...document.querySelectorAll(".state, .banner")]
+		.filter(item => item.getBoundingClientRect().right > 390).length')" = 0 ] ||
+		die "a state is off the screen"
+	browser_shows "$guest" differs
+	browser_js 'document.documentElement.style.width = ""'
+	browser_call POST /window/rect '{width: 1440, height: 1200}'
+	on 2 cmirrorctl check --repair --from /dev/mapper/a vg/guest
+	on 2 cmirrorctl scrub start --wait vg/guest
+	browser_wait '#health' OK
+}
+
+invalid_snapshot() {
+	local store='#mirrors [data-key="vg/small"]'
+	on 1 lvcreate -qq -s -L 4M -n small vg/data
+	browser_wait "$store" 'in sync'
+	on 1 dd if=/dev/urandom of=/dev/vg/data bs=1M count=8 oflag=direct status=none
+	browser_wait "$store" 'vg/small [^ ]+ MiB invalid'
+	fails browser_shows "$store" 'in sync'
+	on 1 lvremove -qq -y vg/small
 	browser_wait '#health' OK
 }
 
@@ -206,10 +269,27 @@ many_mirrors() {
 	count_is '#mirrors tbody tr' 10
 }
 
+thirty_mirrors() {
+	browser_type '#filter' "$(printf '\ue009a\ue000\ue003')"
+	on 1 vgchange -an vg
+	mirrors_in_sync=1 mirrors_generate 30
+	on 1 vgchange -ay vg
+	on 1 lvconvert -qq -y --mirrorlog disk vg/m29
+	browser_wait '#mirrors' 'Actions vg/m29 [^ ]+ MiB log at risk in sync'
+	on 1 lvconvert -qq -y --mirrorlog mirrored vg/m29
+	browser_wait '#health' OK
+	act "$east" SetArrayOffline 'were taken offline'
+	browser_wait "$east" 'east offline 30 offline'
+	browser_wait '#mirrors' '20 more with a problem'
+	act "$east" SetArrayOnline 'brought online'
+	browser_wait "$east" 'east OK 30 current'
+}
+
 storage_up
 cockpit_up
 for step in unprivileged_user polkit_rule array_fails array_heals offline_by_keyboard \
-	offline_with_warning dark_style service_fails text_stays_text many_mirrors; do
+	offline_with_warning legs_differ phone invalid_snapshot dark_style service_fails \
+	text_stays_text many_mirrors thirty_mirrors; do
 	$step
 	[ "$(browser_js 'return window.sameDocument')" = true ] || die "the page was reloaded"
 	errors=$(browser_errors)

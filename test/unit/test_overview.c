@@ -759,6 +759,60 @@ static void test_setup(void)
 	setup_is("unknown node-unknown", "", "is left out while its node is silent");
 }
 
+static void test_previews(void)
+{
+	cluster(1);
+	EACH_NODE(n)
+		set(n, "", "{'activation_mode':'degraded'}");
+	merge();
+	shows("doubts", "[]");
+	shows("arrays.1.offline_refusals", "[]");
+	finding(1, "scrub", "critical", "vg/m0");
+	set(0, "vgs.V", "{'is_outdated':true}");
+	merge();
+	shows("doubts", "['vg/m0 on n2: bad', 'VG vg: clvmd has not read its last change']");
+
+	cluster(1);
+	east_legs("offline", "leg-offline", "warning");
+	merge();
+	shows("arrays.0.offline_refusals", "[]");
+	shows("arrays.1.offline_refusals", "['vg/m0: no current leg would remain']");
+	EACH_NODE(n)
+		deactivate(n);
+	merge();
+	shows("arrays.1.offline_refusals", "[]");
+
+	cluster(1);
+	set(0, "mirrors.0", "{'without_log':2}");
+	merge();
+	OK(strstr(doc_string(at(view, "arrays.0.offline_refusals.0")), "no current log copy"),
+	   "the array with the only log");
+	set(2, "mirrors.0.live", "{'health':'node-lost'}");
+	merge();
+	OK(strstr(doc_string(at(view, "arrays.1.offline_refusals.0")), "neither back nor fenced"),
+	   "any array while a node awaits fencing");
+}
+
+static void test_space_and_load(void)
+{
+	cluster(1);
+	set(0, "vgs.V", "{'used_percent':93, 'is_nearly_full':true}");
+	set(0, "vgs.V.pvs.A", "{'free_bytes':4096}");
+	verdict("warning vg-full", "a VG that is nearly full");
+	shows("problems.0.text", "'VG vg: 93% of its space for mirrors and snapshots is in use'");
+	shows("arrays.0.pvs.0.free_bytes", "4096");
+	set(0, "vgs.V", "{'accepted_setup':{'vg-full:vg':'vg-full:vg'}}");
+	verdict("ok", "can be meant to be");
+
+	set(0, "", "{'load':{'vg/a':{'reads':10.0, 'read_us':1000.0}}}");
+	set(1, "", "{'load':{'vg/a':{'writes':30.0, 'write_bytes':512.0, 'write_us':7000.0},"
+		   "'vg/b':{'writes':1.0, 'write_us':9000.0}}}");
+	merge();
+	shows("load.0.name", "'vg/b'");
+	shows("load.1", "{'name':'vg/a', 'nodes':['n1', 'n2'], 'reads':10, 'read_bytes':0,"
+			"'writes':30, 'write_bytes':512, 'latency_us':200}");
+}
+
 int main(void)
 {
 	test_many();
@@ -781,5 +835,7 @@ int main(void)
 	OK(types_vary(answers) > 500, "no value of the wrong type harms a prediction");
 	test_damage();
 	test_setup();
+	test_previews();
+	test_space_and_load();
 	return tap_done();
 }

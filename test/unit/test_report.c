@@ -250,11 +250,11 @@ static void test_top(const struct report *report)
 
 	CM_ASSERT(!parse("log_writes=100", "log_writes=40", &last));
 	print_begin();
-	print_top(&screen, report, &last, 2000);
+	print_top(&screen, report, &last, 2000, NULL);
 	printed_has("HEALTH\nv-g/m10   3.9 KiB       0 B       0 B       0       0      30  resy",
 		    "top: the busiest first, with its rates");
 	print_begin();
-	print_top(&screen, &last, report, 2000);
+	print_top(&screen, &last, report, 2000, NULL);
 	printed_has("      0  resy", "a counter that has begun anew");
 	report_free(&last);
 }

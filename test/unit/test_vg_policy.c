@@ -60,6 +60,9 @@ static void test_space(void)
 	IS_U64(space(1, FOUR_PVS PV(e, 11, IN(ssd)), ""), 21, "three domains share the legs");
 	IS_U64(vg_survey_largest(&survey, 2), 12, "one mirror gets the two largest");
 	IS_U64(space(1, FOUR_PVS PV(e, 99, IN(ssd)), ""), 32, "a large domain holds one leg");
+	IS_INT(survey.used_percent, 0, "space that no mirror can use does not make a VG full");
+	(void)space(1, PV(a, 1, IN(east)) PV(c, 99, IN(west)), LV(x, SHOWN, ON(a)));
+	IS_INT(survey.used_percent, 100, "nor does it keep one from being full");
 	IS_U64(space(1, FOUR_PVS PV(e, 9, "tags=['west']"), LV(x, SHOWN, ON(e))), 12,
 	       "a PV that is not allocatable");
 	IS_U64(space(1, FOUR_PVS, LV(x, SHOWN, "stripe_count=2 stripes=['a', 0, 'c', 0]")), 11,

@@ -127,9 +127,10 @@ void print_events(const struct screen *screen, const struct report *report, unsi
 /* Eight, with what clvmd and lvmlockd know of its mirrors, or with @is_all of any. Asks these: for
  * 4 s at most. */
 void print_lately(const struct screen *screen, const struct report *report, bool is_all);
-/* Rates since @last, which was @elapsed_ms ago. */
+struct json_t;
+/* Rates since @last, which was @elapsed_ms ago, and those of the cluster's @view, or NULL. */
 void print_top(const struct screen *screen, const struct report *report, const struct report *last,
-	       uint64_t elapsed_ms);
+	       uint64_t elapsed_ms, const struct json_t *view);
 void print_json(FILE *out, const struct report *report);
 /* @report NULL: cmirrord does not answer. @stats: its answer to "stats". */
 void print_metrics(FILE *out, const struct report *report, const struct reply *stats);

@@ -206,25 +206,20 @@ static int legs_select(struct selection *selection, const char *list, struct cm_
 
 static const char *offline_obstacle(const struct report_mirror *mirror, uint32_t legs)
 {
-	uint32_t remaining = report_legs_in(mirror, LEG_CURRENT) & ~legs;
-
-	if (!(remaining & (leg_bit(mirror->leg_count) - 1)))
-		return OBSTACLE_LAST_LEG;
-	for_each_leg(nr, remaining)
-		if (report_log_copy_of(mirror, nr))
-			return NULL;
-	return mirror->is_core ? NULL : OBSTACLE_LAST_LOG;
+	return leg_offline_obstacle(report_legs_in(mirror, LEG_CURRENT) & ~legs,
+				    leg_bit(mirror->leg_count) - 1,
+				    mirror->is_core ? 0 : mirror->leg_set.logs);
 }
 
 const char *leg_change_obstacle(const struct report_mirror *mirror, uint32_t legs,
 				enum leg_request request)
 {
 	if (mirror->health == REPORT_HEALTH_NO_QUORUM)
-		return "this node has no quorum";
+		return OBSTACLE_NO_QUORUM;
 	if (!mirror->has_leg_states || strcmp(mirror->state, "active") != 0)
-		return "it is suspended or being activated; try again";
+		return OBSTACLE_STOPPED;
 	if (mirror->has_unmerged)
-		return "a node has left and is neither back nor fenced; see cmirrorctl status";
+		return OBSTACLE_NODE_LOST;
 	if (request == LEG_REQUEST_OFFLINE)
 		return offline_obstacle(mirror, legs);
 	if (request != LEG_REQUEST_OVERWRITE && legs & report_legs_in(mirror, LEG_DIVERGED))

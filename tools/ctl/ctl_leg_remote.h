@@ -3,11 +3,10 @@
 #ifndef CM_TOOLS_CTL_LEG_REMOTE_H
 #define CM_TOOLS_CTL_LEG_REMOTE_H
 
+#include "lib/report/leg_obstacle.h"
 #include "tools/ctl/ctl.h"
 #include "tools/ctl/ctl_inventory.h"
 
-#define OBSTACLE_LAST_LEG "no current leg would remain"
-#define OBSTACLE_LAST_LOG "no current log copy would remain; see lvconvert --mirrorlog mirrored"
 #define OBSTACLE_DIVERGED "the leg has diverged, and may hold writes that the current legs lack; " \
 			  "to discard them, add --overwrite"
 

@@ -13,6 +13,8 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "lib/daemon/paths.h"
+#include "lib/report/overview/overview.h"
 #include "tools/ctl/ctl_map.h"
 
 /* xterm's ctlseqs: the alternate screen, no cursor, no wrapping of lines; and back. */
@@ -229,9 +231,20 @@ static void watch_draw(struct frame *frame)
 	print_events(&frame->call->screen, frame->report, EVENT_ROWS - 2);
 }
 
+/* Returns NULL if it fails. top then shows only what this node knows. */
+static json_t *view_ask(void)
+{
+	struct cm_errmsg ignored;
+	json_t *view = NULL;
+
+	return overview_get(CLVMD_SOCKET, 0, &view, &ignored) ? NULL : view;
+}
+
 static void top_draw(struct frame *frame)
 {
-	print_top(&frame->call->screen, frame->report, frame->last, frame->elapsed_ms);
+	json_auto_t *view = view_ask();
+
+	print_top(&frame->call->screen, frame->report, frame->last, frame->elapsed_ms, view);
 }
 
 int verb_watch(const struct call *call, struct cm_errmsg *err)
@@ -241,5 +254,6 @@ int verb_watch(const struct call *call, struct cm_errmsg *err)
 
 int verb_top(const struct call *call, struct cm_errmsg *err)
 {
+	json_decref(view_ask());	/* the nodes measure from one question to the next */
 	return live_run(call, top_draw, call->interval_ms < 1000 ? call->interval_ms : 1000, err);
 }

@@ -335,6 +335,41 @@ static void counter_print(FILE *out, const struct report *report, const struct r
 	}
 }
 
+static void arrays_print(FILE *out, const json_t *view, const char *key, const char *help)
+{
+	char name[32];
+
+	(void)snprintf(name, sizeof(name), "array_%s", key);
+	family(out, name, "gauge", help);
+	DOC_EACH(array, doc_get(view, "arrays")) {
+		json_auto_t *by_vg = json_object();
+
+		/* A report of the previous release has no sizes. */
+		DOC_EACH(pv, doc_get(array, "pvs"))
+			if (doc_get(pv, key))
+				doc_set_number(by_vg, doc_text(pv, "vg"), doc_number(pv, key) +
+					       doc_number(by_vg, doc_text(pv, "vg")));
+		DOC_EACH_MEMBER(bytes, by_vg) {
+			fprintf(out, "cmirror_%s", name);
+			label(out, '{', "array", doc_text(array, "name"));
+			label(out, ',', "vg", DOC_KEY(bytes));
+			fprintf(out, "} %" PRIu64 "\n", doc_number(by_vg, DOC_KEY(bytes)));
+		}
+	}
+}
+
+static void space_print(FILE *out, const json_t *view)
+{
+	arrays_print(out, view, "size_bytes", "Space that the VG has on the array.");
+	arrays_print(out, view, "free_bytes", "The part of it that LVM can still allocate.");
+	family(out, "vg_mirror_free_bytes", "gauge", "Total size of the mirrors that still fit.");
+	DOC_EACH(vg, doc_get(view, "vgs")) {
+		fputs("cmirror_vg_mirror_free_bytes", out);
+		label(out, '{', "vg", doc_text(vg, "name"));
+		fprintf(out, "} %" PRIu64 "\n", doc_number(vg, "mirror_free_bytes"));
+	}
+}
+
 void print_cluster_metrics(FILE *out, const json_t *view)
 {
 	json_auto_t *counts = json_object();
@@ -354,6 +389,7 @@ void print_cluster_metrics(FILE *out, const json_t *view)
 			fprintf(out, "} %" PRIu64 "\n", doc_number(kind, DOC_KEY(severity)));
 		}
 	}
+	space_print(out, view);
 }
 
 void print_metrics(FILE *out, const struct report *report, const struct reply *stats)

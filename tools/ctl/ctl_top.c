@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* ctl_top.c - rates of nodes, and of mirrors: the busiest first. */
+/* ctl_top.c - rates of nodes, of the cluster's LVs and of this node's mirrors: the busiest first. */
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/report/overview/doc.h"
 #include "tools/ctl/ctl.h"
 
 #define WIDE_COLUMNS	80u	/* beside the name, with the columns that 80 have no room for */
+#define LVS_SHOWN	10U
+#define NODES_SHOWN	3U
 
 struct row {
 	const struct report_mirror *mirror;
@@ -53,7 +57,16 @@ static int by_load(const void *a, const void *b)
 	return x->mirror < y->mirror ? -1 : 1;
 }
 
-static void node_print(const struct screen *screen, const struct report *report,
+/* cmirrord knows only the mirrors that are active here too. */
+static unsigned int mirror_count(const json_t *view, uint32_t nodeid, unsigned int known)
+{
+	DOC_EACH(node, doc_get(view, "nodes"))
+		if (doc_number(node, "id") == nodeid && doc_get(node, "mirrors"))
+			return (unsigned int)doc_number(node, "mirrors");
+	return known;
+}
+
+static void node_print(const struct screen *screen, const struct report *report, const json_t *view,
 		       const struct report_node *node, int width)
 {
 	uint64_t bytes_s = 0, copied_bytes = 0;
@@ -73,7 +86,7 @@ static void node_print(const struct screen *screen, const struct report *report,
 		}
 	}
 	fprintf(screen->out, "%-*s %9s %9s %7u %7u  ", width, node->name, size_text(bytes_s).text,
-		size_text(copied_bytes).text, claims, mirrors);
+		size_text(copied_bytes).text, claims, mirror_count(view, node->nodeid, mirrors));
 	screen_ink(screen, node->state == REPORT_NODE_UP ? INK_PLAIN : INK_BAD, "%s\n",
 		   node->state == REPORT_NODE_UP ? report_client_word(node->client) :
 						   report_node_state_word(node->state));
@@ -95,10 +108,32 @@ static void row_print(const struct screen *screen, const struct row *row, int wi
 	fputc('\n', screen->out);
 }
 
-static int name_width(const struct report *report)
+static void load_print(const struct screen *screen, const json_t *view, int width)
+{
+	DOC_EACH(lv, doc_get(view, "load")) {
+		if (!lv_nr) {
+			screen_ink(screen, INK_HEAD, "\n%-*s %9s %9s %7s %7s %10s  %s", width, "LV",
+				   "READ", "WRITTEN", "READS", "WRITES", "LATENCY", "NODES");
+			fputc('\n', screen->out);
+		}
+		if (lv_nr < LVS_SHOWN)
+			fprintf(screen->out, "%-*s %9s %9s %7" PRIu64 " %7" PRIu64 " %7.2f ms  %s\n",
+				width, doc_text(lv, "name"),
+				size_text(doc_number(lv, "read_bytes")).text,
+				size_text(doc_number(lv, "write_bytes")).text,
+				doc_number(lv, "reads"), doc_number(lv, "writes"),
+				(double)doc_number(lv, "latency_us") / 1000,
+				doc_list(doc_get(lv, "nodes"), NODES_SHOWN).text);
+	}
+}
+
+static int name_width(const struct report *report, const json_t *view)
 {
 	size_t width = strlen("MIRROR");
 
+	DOC_EACH(lv, doc_get(view, "load"))
+		if (lv_nr < LVS_SHOWN && strlen(doc_text(lv, "name")) > width)
+			width = strlen(doc_text(lv, "name"));
 	for (uint32_t i = 0; i < report->mirror_count; i++)
 		if (strlen(report->mirror[i].name) > width)
 			width = strlen(report->mirror[i].name);
@@ -109,19 +144,20 @@ static int name_width(const struct report *report)
 }
 
 void print_top(const struct screen *screen, const struct report *report, const struct report *last,
-	       uint64_t elapsed_ms)
+	       uint64_t elapsed_ms, const json_t *view)
 {
 	struct row row[REPORT_MIRRORS_MAX];
-	int width = name_width(report);
+	int width = name_width(report, view);
 	bool is_wide = screen->columns >= WIDE_COLUMNS + 2 + (unsigned int)width;
 
-	screen_note(screen, 0, INK_PLAIN, "Per second. Resync is that of all nodes; reads, writes "
-		    "and log are those of %s.", report->node_name);
+	screen_note(screen, 0, INK_PLAIN, "Per second. Resync and LVs are those of all nodes; a "
+		    "mirror's other rates are those of %s.", report->node_name);
 	screen_ink(screen, INK_HEAD, "\n%-*s %9s %9s %7s %7s  %s", width, "NODE", "RESYNC",
 		   "SO FAR", "CLAIMS", "MIRRORS", "CLIENT");
 	fputc('\n', screen->out);
 	for (uint32_t i = 0; i < report->node_count; i++)
-		node_print(screen, report, &report->node[i], width);
+		node_print(screen, report, view, &report->node[i], width);
+	load_print(screen, view, width);
 	screen_ink(screen, INK_HEAD, "\n%-*s %9s %9s %9s %7s %7s %7s%s  %s", width, "MIRROR",
 		   "RESYNC", "READ", "WRITTEN", "READS", "WRITES", "LOG",
 		   is_wide ? "    ASKS    MSGS" : "", "HEALTH");

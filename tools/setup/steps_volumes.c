@@ -267,6 +267,13 @@ void steps_add_volumes(struct steps *steps)
 	vg_add(steps);
 	domains_add(steps);
 	policy_add(steps);
+	EACH_OF(fs, plan, file_system) {
+		const char *risk = text_printf("%s:%s", finding_kind(FINDING_VG_FULL), plan->vg);
+
+		if (!fs->size_mib && !has_tag(layout, POLICY_TAG_ACCEPT, risk))
+			first_runs(steps, "vgchange --addtag " POLICY_TAG_ACCEPT "%s %s", risk,
+				   plan->vg);
+	}
 	EACH_OF(fs, plan, file_system)
 		if (is_unformatted(layout, fs))
 			gfs2_create(steps, fs, text_printf("%s/%s", plan->vg, fs->name));

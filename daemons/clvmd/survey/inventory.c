@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "lib/device/array_id.h"
+#include "lib/metadata/free_extents.h"
 #include "lib/metadata/metadata_copies.h"
 #include "lib/metadata/metadata_room.h"
 #include "lib/metadata/move.h"
@@ -146,6 +147,22 @@ static bool is_in_two_domains(const char **vg_tags, const char **pv_tags)
 	return count > 1;
 }
 
+static void pv_space_add(json_t *pv, const struct mir_src *src, const struct dm_config_node *node)
+{
+	uint64_t extent_bytes =
+		(uint64_t)dm_config_find_int64(src->vg->child, "extent_size", 0) * 512;
+	uint64_t free_count = 0;
+	struct bits map;
+
+	if (mir_src_has_word(node, "status", "ALLOCATABLE") && !free_extents_map(src, node, &map)) {
+		free_count = bits_weight(&map);
+		bits_free(&map);
+	}
+	doc_set_number(pv, "size_bytes",
+		       (uint64_t)dm_config_find_int64(node->child, "pe_count", 0) * extent_bytes);
+	doc_set_number(pv, "free_bytes", free_count * extent_bytes);
+}
+
 static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_config_tree *tree)
 {
 	json_t *vg = doc_get(inventory, "vg");
@@ -154,6 +171,7 @@ static void policy_add(json_t *inventory, struct mir_src *src, const struct dm_c
 	if (vg_survey_from_tree(tree, src->vg_name, &survey, src->err))
 		return;
 	doc_set_number(vg, "mirror_free_bytes", survey.mirror_free_bytes);
+	doc_set_number(vg, "used_percent", survey.used_percent);
 	doc_set_number(vg, "fence_after", survey.policy.fence_after_s);
 	for (uint32_t i = 0; i < survey.lv_count; i++) {
 		const struct survey_lv *lv = &survey.lv[i];
@@ -185,6 +203,7 @@ void inventory_complete(json_t *inventory, struct mir_src *src, const struct dm_
 
 		doc_set_text(pv, "domain",
 			     vg_tags && tags ? domain_of_pv(vg_tags, tags, NULL) : NULL);
+		pv_space_add(pv, src, node);
 		if (doc_get(doc_get(inventory, "short"), uuid))
 			doc_set_number(doc_get(inventory, "short"), uuid,
 				       dm_config_find_int64(node->child, "dev_size", 0));

@@ -92,6 +92,7 @@ static void status_add(json_t *doc, struct checks *checks, const json_t *probes)
 	CM_ASSERT(!r);	/* no memory, as in doc.h */
 	survey_volumes(doc, &report, checks->limit.end_ms);
 	survey_capacity(doc, &report, probes);
+	survey_load(doc);
 	survey_sharing(doc, &report);
 	events_add(doc, &report);
 }

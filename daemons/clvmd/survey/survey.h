@@ -25,6 +25,7 @@ void survey_storage(json_t *doc, const json_t *probes);
 /* @report has no life if cmirrord has not answered. Region maps are left out after @end_ms. */
 void survey_volumes(json_t *doc, struct report *report, uint64_t end_ms);
 void survey_capacity(json_t *doc, const struct report *report, const json_t *probes);
+void survey_load(json_t *doc);
 void survey_sharing(json_t *doc, const struct report *report);
 void survey_shared_vgs(json_t *doc, const json_t *probes);
 void survey_raid(json_t *doc, struct checks *own);

@@ -67,6 +67,14 @@ static void metadata_judge(const struct gauge *gauge, const json_t *probes)
 				       doc_number(vg, "metadata_percent"));
 }
 
+/* The merge makes the finding, because it is about a VG and not about this node. */
+static void vgs_judge(const struct gauge *gauge)
+{
+	DOC_EACH_MEMBER(vg, doc_get(gauge->doc, "vgs"))
+		if (doc_number(vg, "used_percent") >= gauge->warning_percent)
+			doc_set(vg, "is_nearly_full", json_true());
+}
+
 static void space_judge(const struct gauge *gauge, const char *dir)
 {
 	struct statvfs fs;
@@ -106,4 +114,5 @@ void survey_capacity(json_t *doc, const struct report *report, const json_t *pro
 		    "activate it on fewer nodes");
 	snapshots_judge(&gauge, report);
 	metadata_judge(&gauge, probes);
+	vgs_judge(&gauge);
 }

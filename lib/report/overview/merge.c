@@ -55,7 +55,7 @@ static json_t *vgs_list(const struct merge *merge)
 		struct merge_key key = merge_key("%s %s", doc_text(vg, "name"), DOC_KEY(vg));
 
 		doc_copy(doc_child(by_name, key.text), vg, "name", "uuid", "seqno",
-			 "mirror_free_bytes", "fence_after", NULL);
+			 "mirror_free_bytes", "used_percent", "fence_after", NULL);
 	}
 	return doc_sorted(by_name);
 }
@@ -81,41 +81,6 @@ static void ages_mention(json_t *view)
 				   doc_number(node, "age_seconds"));
 }
 
-static json_t *view_make(struct merge *merge, const json_t *answers, uint64_t time_s)
-{
-	json_t *view = json_object();
-
-	doc_set_number(view, "format", OVERVIEW_FORMAT);
-	doc_set_number(view, "time", time_s);
-	doc_set_text(view, "node", doc_text(json_array_get(answers, 0), "name"));
-	/* Members keep the order in which they were first set. */
-	doc_copy(view, NULL, "health", "summary", "problems", "notices", NULL);
-	merge_nodes(merge, answers);
-	doc_set(view, "nodes", doc_sorted(merge->nodes));
-	merge_vgs(merge);
-	merge_arrays(merge);
-	doc_set(view, "arrays", doc_sorted(merge->arrays));
-	doc_set(view, "vgs", vgs_list(merge));
-	merge_volumes(merge, view);
-	merge_array_states(merge);
-	merge_findings(merge);
-	merge_setup(merge, view);
-	merge_domains(merge);
-	doc_set_number(view, "unprotected", merge_risks(merge));
-	merge_problems(merge, view);
-	ages_mention(view);
-	doc_set(view, "events", events_merge(merge));
-	return view;
-}
-
-json_t *overview_merge(const json_t *answers, uint64_t time_s)
-{
-	json_auto_t *indexes = json_object();
-	struct merge merge = merge_of(indexes);
-
-	return view_make(&merge, answers, time_s);
-}
-
 /* With one of these, the view may be wrong, or a fault may not be handled as predicted. */
 static bool is_doubt(const json_t *problem)
 {
@@ -134,23 +99,80 @@ static bool is_doubt(const json_t *problem)
 	return severity_of(doc_text(problem, "severity")) == SEVERITY_UNKNOWN;
 }
 
+/* Returns a new array of the reasons why a prediction may be wrong. */
+static json_t *doubts_of(const struct merge *merge, const json_t *view)
+{
+	json_t *doubts = json_array();
+
+	DOC_EACH(problem, doc_get(view, "problems"))
+		if (is_doubt(problem))
+			doc_append(doubts, json_incref(doc_get(problem, "text")));
+	DOC_EACH_MEMBER(report, merge->reports)
+		if (!json_object_get(report, "activation_mode"))
+			doc_append(doubts, json_sprintf("%s: clvmd cannot read lvm.conf",
+							DOC_KEY(report)));
+	return doubts;
+}
+
+/* what-if waits until clvmd has read a change. A view cannot, so it has that doubt too. */
+static void doubts_add(const struct merge *merge, json_t *view)
+{
+	json_t *doubts = doc_set(view, "doubts", doubts_of(merge, view));
+
+	DOC_EACH_MEMBER(vg, merge->vgs)
+		if (doc_flag(vg, "is_outdated"))
+			doc_append(doubts, json_sprintf(OUTDATED_VG_FORMAT, doc_text(vg, "name")));
+}
+
+static json_t *view_make(struct merge *merge, const json_t *answers, uint64_t time_s)
+{
+	json_t *view = json_object();
+
+	doc_set_number(view, "format", OVERVIEW_FORMAT);
+	doc_set_number(view, "time", time_s);
+	doc_set_text(view, "node", doc_text(json_array_get(answers, 0), "name"));
+	/* Members keep the order in which they were first set. */
+	doc_copy(view, NULL, "health", "summary", "problems", "notices", NULL);
+	merge_nodes(merge, answers);
+	doc_set(view, "nodes", doc_sorted(merge->nodes));
+	merge_vgs(merge);
+	merge_arrays(merge);
+	doc_set(view, "arrays", doc_sorted(merge->arrays));
+	doc_set(view, "vgs", vgs_list(merge));
+	merge_volumes(merge, view);
+	merge_array_states(merge);
+	merge_refusals(merge);
+	merge_findings(merge);
+	merge_setup(merge, view);
+	merge_domains(merge);
+	doc_set_number(view, "unprotected", merge_risks(merge));
+	merge_problems(merge, view);
+	doubts_add(merge, view);
+	ages_mention(view);
+	doc_set(view, "load", merge_load(merge));
+	doc_set(view, "events", events_merge(merge));
+	return view;
+}
+
+json_t *overview_merge(const json_t *answers, uint64_t time_s)
+{
+	json_auto_t *indexes = json_object();
+	struct merge merge = merge_of(indexes);
+
+	return view_make(&merge, answers, time_s);
+}
+
 json_t *overview_what_if(const json_t *answers, char *const *losses, struct cm_errmsg *err)
 {
 	json_auto_t *indexes = json_object();
 	struct merge merge = merge_of(indexes);
 	json_auto_t *view = view_make(&merge, answers, 0);
-	json_t *doc, *doubts;
+	json_t *doc;
 
 	cm_err_set(err, "%s", doc_text(view, "summary"));
 	doc = json_object_size(merge.vgs) ? what_if_answer(&merge, losses, err) : NULL;
-	doubts = doc_array(doc, "doubts");
-	DOC_EACH(problem, doc_get(view, "problems"))
-		if (is_doubt(problem))
-			doc_append(doubts, json_incref(doc_get(problem, "text")));
-	DOC_EACH_MEMBER(report, merge.reports)
-		if (!json_object_get(report, "activation_mode"))
-			doc_append(doubts, json_sprintf("%s: clvmd cannot read lvm.conf",
-							DOC_KEY(report)));
+	if (doc)
+		doc_set(doc, "doubts", doubts_of(&merge, view));
 	return doc;
 }
 

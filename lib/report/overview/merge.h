@@ -5,6 +5,8 @@
 
 #include "lib/report/overview/overview.h"
 
+#define OUTDATED_VG_FORMAT "VG %s: clvmd has not read its last change"
+
 /* Each member is an object that serves as an index. */
 struct merge {
 	json_t *reports;	/* node name -> its report; the asking node first */
@@ -27,6 +29,7 @@ void merge_arrays(struct merge *merge);
 /* Adds the mirrors, moves and snapshots to @view. */
 void merge_volumes(struct merge *merge, json_t *view);
 void merge_array_states(struct merge *merge);
+void merge_refusals(struct merge *merge);
 void merge_findings(struct merge *merge);
 /* Adds the accepted risks to @view. */
 void merge_setup(struct merge *merge, json_t *view);
@@ -35,6 +38,9 @@ void merge_domains(struct merge *merge);
 size_t merge_risks(struct merge *merge);
 /* Adds the problems, the notices, the health and the summary to @view. */
 void merge_problems(struct merge *merge, json_t *view);
+
+/* Returns a new array of the busiest LVs. */
+json_t *merge_load(const struct merge *merge);
 
 /* Keeps in @newest, by UUID, the best description of each VG. Of equal ones, the first stays. */
 void merge_newest_vgs(json_t *newest, const json_t *report);

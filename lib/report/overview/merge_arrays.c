@@ -68,6 +68,7 @@ static void pv_add(struct merge *merge, const json_t *vg, const char *uuid, cons
 	doc_set_text(pv, "uuid", uuid);
 	doc_set_text(pv, "vg", doc_text(vg, "name"));
 	doc_copy(pv, here, "device", NULL);
+	doc_copy(pv, doc_get(doc_get(vg, "pvs"), uuid), "size_bytes", "free_bytes", NULL);
 	DOC_EACH(node, nodes) {
 		const char *name = doc_text(node, "name");
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * merge_setup.c - the findings about how the nodes are set up. The administrator can accept each
- * for its subject, which is a node id or the key of a setting.
+ * for its subject, which is a node id, the key of a setting, or a VG.
  */
+#include <inttypes.h>
 #include <string.h>
 
 #include "lib/report/overview/merge.h"
@@ -106,6 +107,17 @@ static void settings_judge(const struct review *r, const json_t *nodes)
 			setting_judge(r, DOC_KEY(values), values);
 }
 
+static void room_judge(const struct review *r, const json_t *vg)
+{
+	json_auto_t *finding = finding_make(FINDING_VG_FULL, doc_text(vg, "name"), merge_key(
+		"%" PRIu64 "%% of its space for mirrors and snapshots is in use",
+		doc_number(vg, "used_percent")).text);
+	json_t *problem = problem_raise(r, finding, doc_text(vg, "name"));
+
+	doc_set_text(problem, "subject", "vgs");
+	problem_add(problem, "vgs", doc_text(vg, "name"));
+}
+
 void merge_setup(struct merge *merge, json_t *view)
 {
 	json_auto_t *accepted = json_object();
@@ -119,4 +131,7 @@ void merge_setup(struct merge *merge, json_t *view)
 		module_judge(&r, node);
 	}
 	settings_judge(&r, doc_get(view, "nodes"));
+	DOC_EACH_MEMBER(vg, merge->vgs)
+		if (doc_flag(vg, "is_nearly_full"))
+			room_judge(&r, vg);
 }

@@ -251,8 +251,7 @@ int overview_ask_changed_vgs(const char *socket, uint64_t asked_ms, uint64_t sta
 	/* A VG that keeps changing is always outdated, but has been read since the question. */
 	DOC_EACH_MEMBER(vg, last)
 		if (doc_number(vg, "seqno") == doc_number(doc_get(first, DOC_KEY(vg)), "seqno"))
-			doc_append(doubts, json_sprintf("VG %s: clvmd has not read its last change",
-							doc_text(vg, "name")));
+			doc_append(doubts, json_sprintf(OUTDATED_VG_FORMAT, doc_text(vg, "name")));
 	return 0;
 }
 

@@ -42,6 +42,17 @@ finding_capacity() {
 	ended
 }
 
+finding_vg_full() {
+	on_all "mkdir -p /etc/cmirror && echo 'capacity_warning = 90' >> /etc/cmirror/cmirror.conf"
+	on 1 lvcreate -qq -an -Zn -l 100%FREE -n filler vg
+	raised 'VG vg: 100% of its space'
+	advises 'add a LUN on each array'
+	on 1 cmirrorctl stats --openmetrics | has '^cmirror_array_free_bytes{array=.*,vg="vg"} 0$'
+	on 1 lvremove -qq -y vg/filler
+	ended
+	on_all sed -i /capacity_warning/d /etc/cmirror/cmirror.conf
+}
+
 finding_daemon_silent() {
 	signal 2 STOP cmirrord
 	raised 'n2: cmirrord does not answer'
