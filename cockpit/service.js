@@ -74,7 +74,9 @@ export async function getResult(id) {
 export function isUnanswered(error) {
 	const { name, problem } = /** @type {BusError} */ (error);
 
-	return problem ? problem !== "not-found" : /\.(NoReply|Timeout|UnknownId)$/.test(name || "");
+	if (problem)
+		return problem !== "not-found";
+	return /\.(NoReply|Timeout|UnknownId)$/.test(name || "");
 }
 
 /** @param {unknown} error */

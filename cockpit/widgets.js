@@ -86,7 +86,7 @@ export function table(headings, rows) {
 	// A narrow page shows each row as a list, in which every cell needs its own heading.
 	for (const { children } of rows)
 		[...children].forEach((cell, index) => cell.setAttribute("data-label",
-			cells[index].firstChild?.nodeValue ?? ""));
+			cells[index]?.firstChild?.nodeValue ?? ""));
 	return h("table", {}, h("thead", {}, h("tr", {}, ...cells)), h("tbody", {}, ...rows));
 }
 

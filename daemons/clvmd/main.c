@@ -134,6 +134,8 @@ static int conf_take(struct host *h, struct cm_errmsg *err)
 	if (conf.has_log_format)
 		lg_warn("%s: log_format is ignored, because every disk log runs as format 2: "
 			"remove the line", CM_CONF_FILE);
+	if (!r)
+		conf_record(CM_RUN_DIR, "clvmd", &conf);
 	h->no_path_timeout_s = conf.no_path_timeout_s;
 	h->allow_no_fencing = conf.allow_no_fencing;
 	h->is_repair_delay_set = conf.is_repair_delay_set;

@@ -84,11 +84,11 @@ const struct iface iface_manager = {
 	},
 	.method = (const struct method[]){
 		{ "GetClusterView", METHOD_GET_CLUSTER, .out = { "s", "json" } },
-		{ "GetResult", METHOD_GET_RESULT, { { "s", "id" } }, { "s", "output" } },
 		{ "LookUpByLvmId", METHOD_LOOK_UP, { { "s", "key" } }, { "o", "mirror" } },
 		{ "SetArrayOffline", METHOD_OFFLINE, COMMAND("array") },
 		{ "SetArrayOnline", METHOD_ONLINE, COMMAND("array") },
 		{ "StartScrub", METHOD_SCRUB, COMMAND("mirror") },
+		{ "GetResult", METHOD_GET_RESULT, { { "s", "id" } }, { "s", "output" } },
 		{},
 	},
 	.signal = (const struct signal[]){

@@ -12,11 +12,11 @@
 #include <unistd.h>
 
 #include "daemons/cmirror-dlmd/attribute.h"
+#include "lib/daemon/paths.h"
 #include "lib/daemon/pidfile.h"
 
 #define CONFIG			"/sys/kernel/config/dlm/cluster"
 #define SYSFS			"/sys/kernel/dlm"
-#define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
 #define ONLINE			"online@/kernel/dlm/"
 #define OFFLINE			"offline@/kernel/dlm/"
 #define RECOVER			"RELEASE_RECOVER="

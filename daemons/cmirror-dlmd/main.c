@@ -18,7 +18,6 @@
 #include "lib/daemon/pidfile.h"
 
 #define NAME		"cmirror-dlmd"
-#define PIDFILE		CM_PID_DIR "/" NAME ".pid"
 #define STEADY_MS	30000u		/* for o2hb, even if it needs a second attempt */
 #define STOP_MS		15000u
 #define STACK_BYTES	(256u << 10)
@@ -341,7 +340,7 @@ int main(int argc, char **argv)
 	signal(SIGPIPE, SIG_IGN);
 	if (!is_foreground && daemonise_fork() < 0)
 		return 1;
-	if (pidfile_lock(PIDFILE, &pid_fd, &d.error)) {
+	if (pidfile_lock(DLMD_PIDFILE, &pid_fd, &d.error)) {
 		daemonise_failed(d.error.text);
 		return 1;
 	}
@@ -360,7 +359,7 @@ int main(int argc, char **argv)
 		heartbeat_stop(&d.hb, UINT64_MAX);
 	}
 	lg_close();
-	pidfile_unlock(PIDFILE, pid_fd);
+	pidfile_unlock(DLMD_PIDFILE, pid_fd);
 	if (has_stopped)
 		report_failure(&d, r);
 	return !!r;

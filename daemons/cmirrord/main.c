@@ -174,6 +174,7 @@ static int run(const struct options *options)
 		start_failed(options, &early, err.text);
 		return 1;
 	}
+	conf_record(places.run_dir, NAME, &conf);
 	ready_tell();
 	daemonise_watchdog(loop);
 	result = loop_run(loop);

@@ -150,6 +150,7 @@ static int start(struct daemon *daemon, const struct daemon_options *options, st
 	if (r)
 		return r;
 	lg_crash_file(CM_RUN_DIR "/csnapd.crash");
+	conf_record(CM_RUN_DIR, "csnapd", &conf);
 	daemon->control.attachments = all;
 	all->give_up_s = conf.no_path_timeout_s;
 	all->store_wait_s = conf.snapshot_store_wait_s;

@@ -53,6 +53,11 @@ static char value_of(const char *text, const char *key)
 	return '\0';
 }
 
+bool clu_dlmcontrol_is_off(const char *text, const char *key)
+{
+	return value_of(text, key) == '0';
+}
+
 int clu_dlmcontrol_parse(const char *text, bool *is_on)
 {
 	char fencing = value_of(text, "enable_fencing");

@@ -26,6 +26,8 @@ int clu_dlmcontrol_fencing(char *buf, bool *is_on) CM_MUST_CHECK;
 
 /* The same from the text of an answer: lines "key=value" or "key=value (source)". */
 int clu_dlmcontrol_parse(const char *text, bool *is_on) CM_MUST_CHECK;
+/* Is the option @key 0 in such a text? clu_dlmcontrol_fencing() leaves that in its @buf. */
+bool clu_dlmcontrol_is_off(const char *text, const char *key);
 
 /*
  * Lets the lockspaces of this node change without quorum, so that the last nodes of a shutdown can

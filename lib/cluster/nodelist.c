@@ -55,18 +55,34 @@ static uint32_t links_count(cmap_handle_t map)
 	return count;
 }
 
-int nodelist_read(struct nodelist *list)
+bool nodelist_map_open(uint64_t *map)
 {
 	uint64_t end_ms = cm_clock_ms() + RETRY_MS;
-	cmap_handle_t map = 0;
-	cs_error_t result = CORO_RETRY(end_ms, cmap_initialize(&map));
 
-	list->count = list->link_count = 0;
-	if (result != CS_OK)
-		return CM_E_CLU_NO_COROSYNC;
+	return CORO_RETRY(end_ms, cmap_initialize(map)) == CS_OK;
+}
+
+int nodelist_read_map(uint64_t map, struct nodelist *list)
+{
+	uint64_t end_ms = cm_clock_ms() + RETRY_MS;
+	cs_error_t result = CS_OK;
+
+	list->count = 0;
 	while (result == CS_OK && list->count < CLU_NODES_MAX)
 		result = CORO_RETRY(end_ms, node_add(map, list));
 	list->link_count = links_count(map);
-	(void)cmap_finalize(map);
 	return result == CS_ERR_NOT_EXIST && list->count ? 0 : CM_E_CLU_NO_COROSYNC;
+}
+
+int nodelist_read(struct nodelist *list)
+{
+	cmap_handle_t map = 0;
+	int r;
+
+	list->count = list->link_count = 0;
+	if (!nodelist_map_open(&map))
+		return CM_E_CLU_NO_COROSYNC;
+	r = nodelist_read_map(map, list);
+	(void)cmap_finalize(map);
+	return r;
 }

@@ -19,5 +19,8 @@ struct nodelist {
 
 /* Blocks while corosync hangs. 0, or CM_E_CLU_NO_COROSYNC if it is absent or has no list. */
 int nodelist_read(struct nodelist *list) CM_MUST_CHECK;
+/* These do the same in two steps, for a caller that reads more from the cmap handle @map. */
+bool nodelist_map_open(uint64_t *map);
+int nodelist_read_map(uint64_t map, struct nodelist *list) CM_MUST_CHECK;
 
 #endif

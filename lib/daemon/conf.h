@@ -64,4 +64,9 @@ int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err) CM_MUS
 /* What is to be the same on all nodes, as words key=value with a blank between them. */
 void conf_words(const struct conf *conf, char words[CONF_WORDS_BYTES]);
 
+/* Records in @run_dir the values of the keys that @daemon reads only when it starts. */
+void conf_record(const char *run_dir, const char *daemon, const struct conf *conf);
+/* Returns the first of these keys that has another value in @conf; NULL without one or a record. */
+const char *conf_changed_key(const char *run_dir, const char *daemon, const struct conf *conf);
+
 #endif

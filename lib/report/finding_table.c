@@ -4,10 +4,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/assert.h"
+#include "lib/daemon/paths.h"
+
 #define ASK_DOCTOR	"if this lasts, run cmirrorctl doctor on the nodes that report it"
 #define OF_ALARM	"see cmirrorctl status"	/* the alarm has its own */
 #define LOAD_FENCING	"dlm_controld reads the fence devices only when it starts: reboot the " \
 			"nodes, one at a time, or restart corosync on each while no LV is in use"
+#define GET_MODULE	"install cmirror-dkms and the kernel's headers, and modprobe " \
+			"dm-log-cmirror; or set client = \"connector\" in cmirror.conf"
 #define MAKE_EQUAL	"make {name} the same on all nodes, and restart its daemons where it has " \
 			"changed"
 
@@ -28,7 +33,8 @@ static const struct {
 	ROW(NODE_DOWN, "node-down", WARNING, FAULT,
 	    "start the node; if it is retired, remove it from the plan, and run cmirrorctl setup"),
 	ROW(NODE_LOST, "node-lost", CRITICAL, FAULT,
-	    "if this lasts, check the fencing: cmirrorctl doctor"),
+	    "if this lasts, check the fencing with cmirrorctl doctor, and journalctl -u dlm; "
+	    IF_NODES_ARE_OFF),
 	ROW(NODE_UNKNOWN, "node-unknown", UNKNOWN, FAULT,
 	    "if this lasts, check the cluster network, and run cmirrorctl doctor there"),
 	ROW(NO_QUORUM, "no-quorum", CRITICAL, FAULT,
@@ -36,23 +42,23 @@ static const struct {
 	ROW(LINK_DOWN, "link-down", WARNING, RISK,
 	    "restore that network; corosync-cfgtool -s shows the links"),
 	ROW(DAEMON_DOWN, "daemon-down", CRITICAL, FAULT,
-	    "run cmirrorctl doctor there, and see systemctl status {name}"),
+	    "systemctl start {name}; if it exits again: journalctl -u {name}"),
 	ROW(CSNAPD_DOWN, "daemon-down", WARNING, FAULT,
 	    "snapshots need it on every node: systemctl start csnapd"),
 	ROW(DAEMON_SILENT, "daemon-silent", UNKNOWN, FAULT,
 	    "if this lasts, run cmirrorctl doctor there"),
 	ROW(LOCKS_BLOCKED, "locks-blocked", WARNING, FAULT,
-	    "if this lasts, run cmirrorctl doctor there"),
+	    "if this lasts, dlm_tool ls or cmirrorctl region status says what it waits for"),
 	ROW(RESTART_PENDING, "restart-pending", WARNING, ROUTINE,
 	    "reboot the nodes, one at a time"),
 	ROW(CONF_INVALID, "conf-invalid", WARNING, RISK,
-	    "correct cmirror.conf there, or the daemons cannot restart"),
+	    "correct cmirror.conf, or the daemons cannot start, not even after a crash"),
 	ROW(CAPACITY, "capacity", WARNING, RISK,
 	    "make room, or change capacity_warning in cmirror.conf"),
 	ROW(HEARTBEAT, "heartbeat", WARNING, FAULT,
-	    "see cmirrorctl region status, and run cmirrorctl doctor there"),
+	    "see cmirrorctl region status, and journalctl -u cmirror-dlmd"),
 	ROW(HEARTBEAT_LOST, "heartbeat", CRITICAL, FAULT,
-	    "see cmirrorctl region status, and run cmirrorctl doctor there"),
+	    "see cmirrorctl region status, and journalctl -u cmirror-dlmd"),
 	ROW(NOT_RECONNECTED, "not-reconnected", WARNING, FAULT, ASK_DOCTOR),
 	ROW(WARNING, "warning", WARNING, FAULT, ASK_DOCTOR),
 
@@ -70,9 +76,8 @@ static const struct {
 	    "the expected votes with corosync-quorumtool -e"),
 	ROW(QUORUM_RULES, "quorum-rules", OK, RISK,
 	    "set quorum.two_node: 1 in corosync.conf on all nodes, or add a quorum device"),
-	ROW(MODULE_MISSING, "module-missing", WARNING, RISK,
-	    "install cmirror-dkms and the kernel's headers, and modprobe dm-log-cmirror (see "
-	    "cmirrorctl doctor); or set client = \"connector\" in cmirror.conf"),
+	ROW(MODULE_MISSING, "module-missing", WARNING, RISK, GET_MODULE),
+	ROW(MODULE_REQUIRED, "module-missing", CRITICAL, RISK, GET_MODULE),
 	ROW(BOOT_INCOMPLETE, "boot-incomplete", WARNING, RISK,
 	    "so that the node gets its mirrors after a boot: systemctl enable {name}"),
 	ROW(BOOT_MANUAL, "boot-manual", OK, RISK,
@@ -97,7 +102,8 @@ static const struct {
 	ROW(PV_SHORT, "pv-short", WARNING, FAULT, "grow the LUN, and rescan it"),
 	ROW(DUPLICATE_PV, "duplicate-pv", WARNING, FAULT, OF_ALARM),
 	ROW(NO_VG, "no-vg", WARNING, FAULT,
-	    "check that pvs finds the PVs, and run vgchange --lock-start"),
+	    "check that pvs finds the PVs, and run vgchange --lock-start; or create a VG with "
+	    "vgcreate --shared"),
 	ROW(VG_STOPPED, "vg-stopped", WARNING, FAULT,
 	    "run vgchange --lock-start, and activate its LVs; to set a VG aside, vgexport it "
 	    "before you stop it"),
@@ -144,7 +150,8 @@ static const struct {
 	ROW(RELOAD_WAITING, "reload-waiting", WARNING, FAULT,
 	    "if this lasts: systemctl status clvmd"),
 	ROW(WITNESS, "witness", WARNING, FAULT,
-	    "fix its local disk before it reboots; see cmirrorctl doctor"),
+	    "fix its local disk before it reboots, so that " CM_STATE_DIR " is writable and "
+	    "persistent; see cmirrorctl doctor"),
 	ROW(IO_HUNG, "io-hung", CRITICAL, FAULT, OF_ALARM),
 	ROW(IO_HELD, "io-held", CRITICAL, FAULT, OF_ALARM),
 	ROW(LATE_WRITES, "late-writes", WARNING, FAULT, OF_ALARM),
@@ -204,6 +211,7 @@ static const struct {
 
 	DOCTOR(NOT_EXAMINED, "not-examined", UNKNOWN, FAULT),
 	DOCTOR(DAEMON_HUNG, "daemon-silent", CRITICAL, FAULT),
+	DOCTOR(RESTART_HERE, "restart-pending", WARNING, ROUTINE),
 	DOCTOR(NO_CLUSTER, "no-cluster", WARNING, FAULT),
 	DOCTOR(COROSYNC_CONF, "corosync-conf", CRITICAL, FAULT),
 	DOCTOR(LOOPBACK_ADDRESS, "loopback-address", WARNING, FAULT),
@@ -224,13 +232,11 @@ static const struct {
 	DOCTOR(LVM_CONF, "lvm-conf", CRITICAL, FAULT),
 	DOCTOR(LVM_SETTING, "lvm-setting", WARNING, RISK),
 	DOCTOR(LOCKS_LOST, "locks-lost", CRITICAL, FAULT),
-	DOCTOR(VG_UNLOCKED, "vg-stopped", CRITICAL, FAULT),
 	DOCTOR(VG_FOREIGN, "vg-foreign", CRITICAL, FAULT),
 	DOCTOR(SANLOCK, "sanlock", WARNING, RISK),
 	DOCTOR(PV_MISSING, "pv-missing", CRITICAL, FAULT),
 	DOCTOR(PV_HUNG, "pv-hung", CRITICAL, FAULT),
 	DOCTOR(LV_INCOMPLETE, "lv-incomplete", WARNING, FAULT),
-	DOCTOR(CONF_UNUSABLE, "conf-invalid", CRITICAL, FAULT),
 	DOCTOR(RISKY_SETTING, "risky-setting", WARNING, RISK),
 	DOCTOR(MACHINE_ID_MISSING, "machine-id-missing", CRITICAL, FAULT),
 	DOCTOR(MACHINE_ID_VOLATILE, "machine-id-volatile", WARNING, RISK),
@@ -240,7 +246,6 @@ static const struct {
 	DOCTOR(HOLDER_DOWN, "holder-down", WARNING, FAULT),
 	DOCTOR(NO_DAEMONS, "no-daemons", WARNING, RISK),
 	DOCTOR(RELEASES_DIFFER, "releases-differ", WARNING, ROUTINE),
-	DOCTOR(MODULE_REQUIRED, "module-missing", CRITICAL, FAULT),
 	DOCTOR(CMIRRORD_UNLOCKED, "cmirrord-unlocked", CRITICAL, FAULT),
 	DOCTOR(COROSYNC_UNLOCKED, "corosync-unlocked", WARNING, RISK),
 	DOCTOR(OOM_UNPROTECTED, "oom-unprotected", WARNING, RISK),
@@ -249,11 +254,6 @@ static const struct {
 	DOCTOR(RUN_LOW, "run-low", WARNING, FAULT),
 	DOCTOR(PLAIN_COMMANDS, "plain-commands", WARNING, RISK),
 	DOCTOR(UNIT_BYPASSED, "unit-bypassed", WARNING, RISK),
-	DOCTOR(UNIT_FAILED, "unit-failed", WARNING, FAULT),
-	DOCTOR(MIRROR_FAILED, "mirror-failed", CRITICAL, FAULT),
-	DOCTOR(MIRROR_WAITING, "mirror-waiting", WARNING, FAULT),
-	DOCTOR(RECOVERY_WAITING, "recovery-waiting", WARNING, FAULT),
-	DOCTOR(RECOVERY_BLOCKED, "recovery-blocked", CRITICAL, FAULT),
 	DOCTOR(SUSPENDED, "suspended", WARNING, ROUTINE),
 	DOCTOR(ACTIVE_ELSEWHERE, "active-elsewhere", WARNING, RISK),
 	DOCTOR(SYSTEM_ON_MIRROR, "system-on-mirror", CRITICAL, RISK),
@@ -293,6 +293,20 @@ enum finding_id finding_of(const char *kind)
 enum finding_id finding_of_alarm(const char *kind)
 {
 	return finding_of(kind) ?: FINDING_WARNING;
+}
+
+enum finding_id finding_of_setting(const char *key)
+{
+	/* A difference in these defeats the setting, or keeps a node from rejoining. */
+	static const char *const vital[] = {
+		"allow_no_fencing", "proxy_witness", "cluster_name", "crypto_cipher", "crypto_hash",
+		"authkey", "transport", "two_node", "use_lvmlockd", "snapshot_autoextend",
+	};
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(vital); i++)
+		if (!strcmp(key, vital[i]))
+			return FINDING_SETTINGS_CONFLICT;
+	return FINDING_SETTINGS_DIFFER;
 }
 
 const char *finding_kind(enum finding_id id)

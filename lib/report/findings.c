@@ -22,6 +22,17 @@ static void emit(const struct sink *sink, struct report_finding finding)
 
 #define EMIT(sink, ...) emit(sink, (struct report_finding){ __VA_ARGS__ })
 
+static void failure_emit(const struct sink *sink, const struct report_mirror *mirror)
+{
+	char text[2 * REPORT_TEXT_BYTES], remedy[2 * REPORT_TEXT_BYTES];
+
+	(void)snprintf(text, sizeof(text), "it is %s, and its writes wait%s%s", mirror->state,
+		       *mirror->why ? ": " : "", mirror->why);
+	(void)snprintf(remedy, sizeof(remedy), "cmirrorctl log has more; when the cause is gone: "
+		       "lvchange --refresh %s", mirror->name);
+	EMIT(sink, FINDING_IO_HELD, mirror->name, text, remedy, .mirror = mirror);
+}
+
 static void health_emit(const struct sink *sink, const struct report_mirror *mirror)
 {
 	const char *word = report_health_word(mirror->health);
@@ -33,6 +44,11 @@ static void health_emit(const struct sink *sink, const struct report_mirror *mir
 		if (mirror->health == REPORT_HEALTH_NODE_LOST &&
 		    mirror->member[i].state == REPORT_MEMBER_LOST)
 			lost = mirror->member[i].nodeid;
+	if (mirror->health == REPORT_HEALTH_STOPPED &&
+	    (!strcmp(mirror->state, "failed") || !strcmp(mirror->state, "refused"))) {
+		failure_emit(sink, mirror);
+		return;
+	}
 	(void)snprintf(text, sizeof(text), "%s%s%s", word, *mirror->wait_reason ? ": " : "",
 		       mirror->wait_reason);
 	/* The table's advice for a failed device names the LV. */
@@ -59,7 +75,8 @@ static void mirror_assess(const struct sink *sink, const struct report *report,
 	if (mirror->is_paused && mirror->health != REPORT_HEALTH_PAUSED)
 		EMIT(sink, FINDING_PAUSED, mirror->name, "the resync is paused", .mirror = mirror);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(mirror->warning) && *mirror->warning[i]; i++)
-		EMIT(sink, FINDING_WARNING, mirror->name, mirror->warning[i], .mirror = mirror);
+		EMIT(sink, FINDING_WARNING, mirror->name, mirror->warning[i], mirror->wait_remedy,
+		     .mirror = mirror);
 }
 
 void report_findings_each(const struct report *report, report_finding_fn *fn, void *ctx)
@@ -88,7 +105,8 @@ void report_findings_each(const struct report *report, report_finding_fn *fn, vo
 		EMIT(&sink, finding_of_alarm(alarm->kind), alarm->lv, alarm->text,
 		     .remedy = alarm->remedy);
 	if (report->lacks_clvmd)
-		EMIT(&sink, FINDING_DAEMON_DOWN, .text = CLVMD_DOWN_TEXT, "systemctl start clvmd");
+		EMIT(&sink, FINDING_DAEMON_DOWN, .text = CLVMD_DOWN_TEXT,
+		     finding_advice(FINDING_DAEMON_DOWN, NULL, "clvmd").text);
 }
 
 struct report_label report_event_text(const struct report *report, const struct report_event *event,

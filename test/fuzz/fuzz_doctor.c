@@ -1,61 +1,80 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What programs, daemons and other nodes tell cmirrorctl doctor: the answers of its sources in
- * their order, a NUL behind each, and last a dlm.conf. One that begins with 1 to 3 has failed.
+ * What programs, daemons and files tell the collector of a node's facts, and what the doctor makes
+ * of it. The texts come in the order of texts_take(), with a NUL after each.
  */
 #include "test/fuzz/fuzz.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-#include "tools/doctor/doctor_ask.h"
-#include "tools/doctor/doctor_judge.h"
+#include "lib/report/collect/collect.h"
+#include "tools/ctl/ctl_doctor.h"
 
-static void facts_read(struct facts *facts, const uint8_t **data, size_t *size)
+/* A longer text could have more entries than the smallest list of the facts. */
+#define TEXT_MAX_BYTES 1000U
+
+enum { PVS, LVS, HEARTBEAT, STATUS, PEERS, DLM_CONF, TEXT_COUNT };
+
+static void texts_take(struct node_facts *facts, char *const *text)
 {
-	static const int statuses[] = { 0, 1, ASK_ABSENT, ASK_STUCK };
+	REPLY_AUTO heartbeat = {}, status = {}, peers = {};
+	FILE *conf = fmemopen(text[DLM_CONF], strlen(text[DLM_CONF]), "r");
 
-	for (size_t source = 0; source < SOURCE_COUNT; source++) {
-		size_t len = *size ? strnlen((const char *)*data, *size) : 0;
-		char *text = fuzz_text(*data, len);
-		uint8_t first = (uint8_t)*text;
+	pvs_parse(text[PVS], &facts->pvs);
+	lvs_parse(text[LVS], &facts->lvs);
+	fuzz_lines(text[HEARTBEAT], reply_add, &heartbeat);
+	heartbeat_parse(&heartbeat, &facts->heartbeat);
+	fuzz_lines(text[STATUS], reply_add, &status);
+	fuzz_lines(text[PEERS], reply_add, &peers);
+	clvmd_parse(&status, &peers, &facts->clvmd);
+	fence_devices_parse(conf, &facts->files.fencing);
+	if (conf)
+		(void)fclose(conf);
+	for (enum fact_section section = 0; section < SECTION_COUNT; section++)
+		facts->status[section].state = FACT_KNOWN;
+	if (!*facts->heartbeat.cluster)
+		facts->status[SECTION_HEARTBEAT].state = FACT_ABSENT;
+	facts->files.has_corosync_conf = true;
+	facts->kernel.process[DAEMON_COROSYNC].pid = 1;
+}
 
-		CM_ASSERT(!facts_take(facts, source, statuses[first < 4 ? first : 0], text));
-		free(text);
-		len += len < *size;
-		*data += len;
-		*size -= len;
-	}
+static void findings_check(const struct findings *findings)
+{
+	char *printed;
+	size_t len;
+	FILE *out = open_memstream(&printed, &len);
+
+	CM_ASSERT(out);
+	EACH_OF(finding, findings, finding)
+		CM_ASSERT(!*finding->advice == (finding->verdict < VERDICT_WARNING));
+	findings_print(&(struct screen){ out, true, .columns = 50 }, findings);
+	findings_print_json(out, findings);
+	CM_ASSERT(!fclose(out));
+	for (size_t i = 0; i < len; i++)
+		CM_ASSERT(printed[i] == '\n' || (printed[i] >= ' ' && printed[i] <= '~'));
+	free(printed);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct facts facts = { .of = { { .state = FACT_STUCK } } };
-	struct findings findings = { .count = 0 };
-	struct reply devices = { .count = 0 };
-	char *text;
-	size_t len;
-	FILE *in, *out = open_memstream(&text, &len);
+	NODE_FACTS_AUTO *facts = node_facts_new();
+	FINDINGS_AUTO findings = {};
+	char *text[TEXT_COUNT];
 
-	facts_read(&facts, &data, &size);
-	CM_ASSERT(out && !doctor_judge(&facts, &findings));
-	for (const struct finding *f = findings.at; f < findings.at + findings.count; f++) {
-		CM_ASSERT(memchr(f->text, 0, FINDING_BYTES) && memchr(f->cure, 0, FINDING_BYTES));
-		CM_ASSERT(!*f->cure == (f->verdict < VERDICT_WARNING));
+	for (size_t i = 0; i < TEXT_COUNT; i++) {
+		size_t len = size ? strnlen((const char *)data, size) : 0;
+
+		text[i] = fuzz_text(data, MIN(len, TEXT_MAX_BYTES));
+		len += len < size;
+		data += len;
+		size -= len;
 	}
-	findings_print(&(struct screen){ out, true, .columns = 50 }, &findings);
-	findings_print_json(out, &findings);
-	CM_ASSERT(!fflush(out));
-	for (size_t i = 0; i < len; i++)
-		CM_ASSERT(text[i] == '\n' || (text[i] >= ' ' && text[i] <= '~'));
-	in = size ? fmemopen((void *)data, size, "r") : NULL;
-	fence_devices_parse(in, &devices);
-	reply_free(&devices);
-	if (in)
-		fclose(in);
-	fclose(out);
-	free(text);
-	findings_free(&findings);
-	facts_free(&facts);
+	texts_take(facts, text);
+	findings = node_judge(facts, CHECKS_ALL);
+	findings_check(&findings);
+	for (size_t i = 0; i < TEXT_COUNT; i++)
+		free(text[i]);
 	return 0;
 }

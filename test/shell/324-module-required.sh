@@ -23,8 +23,8 @@ on 2 'pkill -o -x cmirrord; while pgrep -x cmirrord > /dev/null; do sleep 0.1; d
 on 2 'echo kept | dd of=/dev/vg/old bs=4k conv=sync oflag=direct status=none'
 wait_for 30 "the extension" on 1 lvextend -qq -l+1 vg/old
 runs old 'mirror userspace'
-view_wait 1 verdict 'warning module-missing'
-fails on 2 cmirrorctl doctor | has 'no mirror can be activated here'
+view_wait 1 verdict 'critical module-missing'
+fails on 2 cmirrorctl doctor | has 'no mirror can be activated on the node'
 
 echo "== no other one starts"
 refused 2 lvchange -aly vg/new

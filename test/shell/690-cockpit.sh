@@ -167,8 +167,8 @@ offline_with_warning() {
 legs_differ() {
 	browser_click "$east [data-method=SetArrayOffline]"
 	browser_wait '#prediction' '^Without east, [0-9]+ of [0-9]+ LVs continue'
-	on 2 'dd if=/dev/urandom of=/dev/mapper/vg-guest_mimage_1 bs=4k seek=9 count=1 oflag=direct \
-		status=none && cmirrorctl scrub start vg/guest'
+	on 2 'dd if=/dev/urandom of=/dev/mapper/vg-guest_mimage_1 bs=4k seek=9 count=1 \
+		oflag=direct status=none && cmirrorctl scrub start vg/guest'
 	browser_wait '#prediction' 'UNCERTAIN vg/guest.* may continue'
 	browser_click '#cancel'
 	count_is "$guest td:first-of-type .good" 0

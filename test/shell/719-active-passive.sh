@@ -55,7 +55,7 @@ is_warned() {
 fails is_warned
 array_fail b 1
 wait_for 60 'the warning' is_warned
-on 1 'cmirrorctl doctor || :' | has 'does not see 1 of the disks'
+on 1 'cmirrorctl doctor || :' | has 'VG vg lacks the PV that n2 sees'
 array_restore b 1
 wait_for 60 'its end' fails is_warned
 agent 2 stop

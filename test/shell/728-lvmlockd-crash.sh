@@ -11,11 +11,11 @@ on 1 systemctl start cmirror-active
 on 1 lvcreate -qq -y -m1 -aey -L 4M -n data vg
 word_fill data old 4
 on 1 'kill -KILL "$(< /run/lvmlockd.pid)"'
-on 1 'cmirrorctl doctor || :' | has 'reboot this node'
+on 1 'cmirrorctl doctor || :' | has 'reboot the node'
 on 1 /usr/local/libexec/cmirror/leave-lockspaces
 fails on 2 lvchange -aey vg/data
 on 1 'systemctl start lvmlockd; vgchange --lock-start; cmirrorctl doctor || :' |
-	has 'reboot this node'
+	has 'reboot the node'
 shut_down 1
 journal 1 | fails has 'timed out'
 on 2 lvchange -aey vg/data

@@ -31,8 +31,8 @@ clvmd_stop() { on "$1" 'pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sle
 
 echo "== locks that are not started"
 on 2 vgchange --lockstop vg
-examine 2 1
-says problem lvmlockd 'vgchange --lockstart vg'
+examine 2 0
+says warning lvmlockd 'locks of VG vg are not started.*vgchange --lock-start'
 on 2 vgchange --lockstart vg
 
 echo "== all is well, and stays as it is"
@@ -44,7 +44,7 @@ says ok module 'as cmirror.conf says'
 files() {
 	on 1 "udevadm settle
 		find /etc /run /dev/mapper -path /run/udev/links -prune -o -printf '%p %T@\n'" |
-		grep -vE '^/run/cmirror/inventory(/(probes|shared|records|settings)[^ ]*)? '
+		grep -vE '^/run/cmirror/inventory(/(probes|shared|records|settings|load)[^ ]*)? '
 }
 # Within 5 s of an activation, clvmd reads the metadata once through a temporary file.
 is_settled() { before=$(files) && sleep 7 && [ "$before" = "$(files)" ]; }
@@ -64,6 +64,11 @@ assert answer["verdict"] == "warning" and len(answer["findings"]) == 26, answer'
 on 1 'script -qec "stty cols 80 rows 24; TERM=vt100 cmirrorctl doctor --color never" /dev/null' |
 	tr -d '\r' | awk '{ print } length > 79 { exit 1 }' || die "a line is too long"
 
+echo "== a setting that needs no restart"
+on 1 "mkdir -p ${conf%/*}; echo 'scrub_percent = 5' > $conf"
+is_well 1
+on 1 rm $conf
+
 echo "== mistakes in files"
 on 1 "cp -a /etc/lvm/lvm.conf /etc/dlm/dlm.conf /etc/machine-id /tmp/
 	sed -i 's/use_lvmlockd = 1/use_lvmlockd = 0/' /etc/lvm/lvm.conf
@@ -80,23 +85,26 @@ says problem lvm.conf 'use_lvmlockd is 0'
 says problem fencing 'fence_none is not installed'
 says problem fencing 'no fence device is connected to n2, n3'
 says problem machine-id 'holds no id'
-says problem cmirror.conf 'repair_dealy: unknown'
+says warning cmirror.conf 'repair_dealy: unknown'
 says problem run 'is full'
 says warning commands 'not ours: /usr/sbin/lvcreate'
 ! has secret <<< "$said" || die "it tells a password"
 
 echo "== what is wrong on another node"
 clvmd_stop 3
-wait_for 10 "the end of clvmd to be seen" comes_to 1 problem nodes 'clvmd does not run on n3'
+wait_for 10 "the end of clvmd to be seen" comes_to 1 problem nodes 'n3: clvmd is not running'
 examine 3 1
-says problem clvmd 'does not run'
+says problem clvmd 'is not running'
 on 3 "cp /etc/machine-id /tmp/; echo $(on 2 cat /etc/machine-id) > /etc/machine-id
 	mkdir -p ${conf%/*}; echo 'repair_delay = 7' > $conf; clvmd"
-wait_for 10 "its HELLO" comes_to 1 warning cmirror.conf 'repair_delay is 7 on n3, and 30 here'
+wait_for 10 "its report" comes_to 1 warning cmirror.conf 'repair_delay is 30 on n1, n2, and 7 on n3'
 examine 1 0
 says warning machine-id 'n[23] and n[23] have the same'
 examine 3 0
-says warning cmirror.conf 'changed after the start of cmirrord '
+! has 'has changed since' <<< "$said" || die "it asks for a needless restart"
+on 3 "echo 'proxy_witness = 1' >> $conf"
+examine 3 0
+says warning cmirror.conf 'proxy_witness has changed since cmirrord read it'
 clvmd_stop 3
 on 3 "rm $conf; cat /tmp/machine-id > /etc/machine-id; clvmd"
 
@@ -157,12 +165,12 @@ fence_mode hold
 cut 3
 wait_for 30 "the wait for fencing" comes_to 1 problem fencing 'n3 is not fenced yet'
 examine 1 1
-says warning quorum '2 of 3 votes.*bring back n3'
+says warning quorum '2 of 3 votes.*absent: n3'
 says problem dlm 'no lock is granted in .*lvm_vg.* wait for fencing'
-says warning mirrors 'recovery waits: n3 has left'
+says problem mirrors 'node-lost: n3 has left'
 says ok vgs 'shared: vg'
 examine 3 1
-says problem quorum 'no quorum: 1 of 3 votes.*bring back n1, n2'
+says problem quorum 'no quorum: 1 of 3 votes.*absent: n1, n2'
 ! has force-quorum <<< "$said" || die "it tells the minority to call the others dead"
 before=$(fencings 3)
 crash 3
@@ -173,7 +181,7 @@ heal 3
 echo "== nothing runs"
 start 3
 examine 3 1
-for check in corosync dlm lvmlockd cmirrord clvmd; do says problem $check 'does not run'; done
+for check in corosync dlm lvmlockd cmirrord clvmd; do says problem $check 'is not running'; done
 cluster_up
 vg_up
 wait_sync vg/data

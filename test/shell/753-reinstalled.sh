@@ -31,7 +31,7 @@ for n in 1 2; do
 	ctl_must $n '[.health, .sync_percent]' '["node-lost",99.99]'
 	ctl_says $n 0 'recovery waits: n[12] was another machine' status
 done
-ctl_says 2 1 'problem.*vg/data: recovery waits.*cmirrorctl confirm-off [12]' doctor
+ctl_says 2 1 'problem.*vg/data: node-lost: .*cmirrorctl confirm-off [12]' doctor
 ctl_says 2 0 'wait_cause.mirror="vg/data",cause="machine-replaced". 1' stats --openmetrics
 dbus_up 2
 dbus_shows 2 'M RecoveryWaitCause=machine-replaced'

@@ -9,4 +9,4 @@
 . "$RIG_SRC/test/shell/lib/findings/nodes.sh"
 
 findings_run daemon_down csnapd_down daemon_silent locks_blocked not_reconnected warning \
-	conf_invalid capacity commit_waiting reload_waiting no_quorum
+	module_required conf_invalid capacity vg_full commit_waiting reload_waiting no_quorum

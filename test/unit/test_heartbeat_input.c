@@ -9,8 +9,8 @@
 #include "base/buf.h"
 #include "lib/daemon/o2cb_conf.h"
 #include "lib/device/array_id.h"
+#include "lib/report/collect/collect.h"
 #include "test/lib/tap.h"
-#include "tools/doctor/doctor_heartbeat.h"
 
 static uint32_t checksum(const uint8_t *buf)
 {
@@ -115,7 +115,7 @@ static void test_arrays(void)
 	static const char *const cases[][2] = {
 		{ "dm-0", "iqn.a" }, { "sdb", "0x50" }, { "nvme0n1", "nqn.b" }, { "vda/1", "vda" },
 	};
-	char dir[] = "/tmp/cmirror-sysfs.XXXXXX", name[ARRAY_NAME_BYTES];
+	char dir[] = "/tmp/cmirror-sysfs.XXXXXX";
 
 	CM_ASSERT(mkdtemp(dir) && !chdir(dir));
 	make("session/iscsi_session/session1/targetname", "iqn.a\n", "");
@@ -128,8 +128,10 @@ static void test_arrays(void)
 	make("nvme0n1/device/subsysnqn", "nqn.b\n", "");
 	make("vda/1/partition", "1\n", "");
 	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
-		look_array(cases[i][0], name);
-		IS_STR(name, cases[i][1], "the array of %s", cases[i][0]);
+		struct array_ids ids = array_ids_at(cases[i][0]);
+		struct fact_name name = array_name_of(&ids);
+
+		IS_STR(name.text, cases[i][1], "the array of %s", cases[i][0]);
 	}
 	make("session/connection1/iscsi_connection/c/persistent_address", "192.0.2.1\n", "");
 	/* Designators of the LUN, of a port and of the target device, and a truncated one. */

@@ -178,6 +178,29 @@ static void test_times(void)
 	IS_STR(pass(60), "1 end a; 1 end f", "but afterwards");
 }
 
+static void leg_fail(const char *lv, const char *kind, const char *array)
+{
+	begin(kind, "critical", lv);
+	doc_set_text(doc_get(problems, lv), "array", array);
+}
+
+static void test_array_return(void)
+{
+	cluster_new();
+	begin("array-down", "critical", "a");
+	(void)pass(60);
+	end("a");
+	leg_fail("vg/x", "leg-failed", "a");
+	IS_STR(pass(180), "", "the legs of an array that has returned are no new fault");
+	leg_fail("vg/y", "leg-failed", "b");
+	leg_fail("vg/z", "leg-refused", "a");
+	IS_STR(pass(60), "1 begin vg/y; 1 begin vg/z", "unlike another array's, or refused writes");
+	end("vg/x");
+	IS_STR(pass(60), "1 end a", "the fault of the array ends when its legs are back");
+	leg_fail("vg/x", "leg-failed", "a");
+	IS_STR(pass(60), "1 begin vg/x", "after which a failed leg is news again");
+}
+
 static void test_deaths(void)
 {
 	cluster_new();
@@ -352,6 +375,7 @@ int main(void)
 	uint64_t seed = 0;
 
 	test_times();
+	test_array_return();
 	test_deaths();
 	test_silence();
 	test_partition();

@@ -723,25 +723,28 @@ static void setup_is(const char *want, const char *notices, const char *name)
 	OK(*notices ? strstr(got.text, notices) != NULL : !*got.text, "its notices: %s", got.text);
 }
 
+#define NO_MODULE "'findings':[{'kind':'module-missing', 'severity':'warning', " \
+	"'text':'cmirrord runs without the kernel module', 'advice':'load it'}]"
+
 static void test_setup(void)
 {
 	cluster(1);
 	EACH_NODE(n)
-		set(n, "", "{'setup':{'module':'absent', 'settings':{'token':'1'}}}");
+		set(n, "", "{'setup':{" NO_MODULE ", 'settings':{'token':'1'}}}");
 	setup_is("warning module-missing", "", "no node has the module");
-	set(0, "setup", "{'module':'used'}");
-	set(1, "setup", "{'module':null}");
-	setup_is("warning module-missing", "", "one has it, one declines it, and one lacks it");
+	set(0, "setup", "{'findings':[]}");
+	set(1, "setup", "{'findings':null}");
+	setup_is("warning module-missing", "", "only one lacks it");
 	EACH_NODE(n)
 		set(n, "vgs.V", "{'accepted_setup':{'module-missing:3':'module-missing:3'}}");
 	setup_is("ok", "n3: cmirrord runs without", "that is accepted");
-	set(1, "setup", "{'module':'absent'}");
+	set(1, "setup", "{" NO_MODULE "}");
 	setup_is("warning module-missing", "n3: cmirrord", "but not for another node");
-	set(1, "setup", "{'module':'used'}");
+	set(1, "setup", "{'findings':[]}");
 	set(0, "vgs.V", "{'seqno':6, 'accepted_setup':null}");
 	setup_is("warning module-missing", "", "nor after newer metadata has dropped it");
 
-	set(2, "setup", "{'module':'used', 'settings':{'token':'2'}}");
+	set(2, "setup", "{'findings':[], 'settings':{'token':'2'}}");
 	setup_is("ok", "token is 1 on n1, n2, and 2 on n3", "a harmless difference");
 	set(0, "setup", "{'settings':{'proxy_witness':'0'}}");
 	set(1, "setup", "{'settings':{'proxy_witness':'0'}}");

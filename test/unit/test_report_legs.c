@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "lib/report/advice.h"
+#include "lib/report/collect/collect.h"
 #include "test/lib/tap.h"
 #include "tools/ctl/ctl_check.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_map.h"
-#include "tools/doctor/doctor_facts.h"
 
 /* Two legs with a log copy each, and a third copy. A later leg key overrides an earlier one. */
 #define HEALTHY \
@@ -57,6 +57,7 @@ static struct report_mirror *given(const char *keys)
 static void print_all(void)
 {
 	static struct map map;
+	NODE_FACTS_AUTO *facts = node_facts_new();
 	struct screen screen = { .out = fmemopen(printed, sizeof(printed), "w"), .columns = 80 };
 
 	print_status(&screen, &report);
@@ -68,7 +69,10 @@ static void print_all(void)
 	map_init(&map, report.mirror, 16, 2);
 	map_print(&screen, &map, report.mirror);
 	map_print_svg(screen.out, &map, report.mirror);
-	look_legs_in(&report, screen.out);
+	volume_facts_take(&facts->volumes, &report);
+	EACH_OF(finding, &facts->volumes, finding)
+		fprintf(screen.out, "doctor: %s %s: %s -> %s\n", severity_word(finding->severity),
+			finding->kind, finding->text, finding->advice);
 	CM_ASSERT(!fclose(screen.out));
 }
 

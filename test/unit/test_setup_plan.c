@@ -185,15 +185,19 @@ static void test_corosync_conf(void)
 		"  node {\n    ring0_addr: fd00::1\n    nodeid: 7\n  }\n}\n"
 		"quorum {\n  expected_votes: 1\n  two_node: 1\n}\n";
 	struct corosync_conf conf;
+	const char *grown;
 
 	corosync_conf_read(old, &conf);
 	IS_STR(text_printf("%s %u %u %s", conf.cluster, conf.node_count, conf.node[0].id,
 			   conf.node[0].address), "alpha 1 7 fd00::1", "corosync.conf is read");
-	IS_STR(corosync_conf_extend(old, &conf), old, "and stays without new nodes");
-	conf.node[conf.node_count++] = (struct corosync_node){ 8, "n2", "fd00::2" };
-	IS_STR(text_diff(old, corosync_conf_extend(old, &conf)),
+	IS_STR(text_diff(old, corosync_conf_update(old, &conf)),
+	       "-   two_node: 1\n+ \ttwo_node: 0\n", "two_node is corrected for one node");
+	conf.node[conf.node_count++] = (struct corosync_node){ 8, "n2", "fd00::2", "" };
+	IS_STR(text_diff(old, corosync_conf_update(old, &conf)),
 	       "+ \tnode {\n+ \t\tnodeid: 8\n+ \t\tname: n2\n+ \t\tring0_addr: fd00::2\n+ \t}\n"
-	       "-   expected_votes: 1\n-   two_node: 1\n+ \ttwo_node: 0\n", "a new node");
+	       "-   expected_votes: 1\n", "a new node");
+	grown = corosync_conf_update(old, &conf);
+	OK(corosync_conf_update(grown, &conf) == grown, "and it stays without a change");
 }
 
 int main(void)

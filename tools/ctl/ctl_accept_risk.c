@@ -10,8 +10,8 @@
 #include "lib/mirror/vg_policy.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_command.h"
+#include "tools/ctl/ctl_doctor.h"
 #include "tools/ctl/ctl_inventory.h"
-#include "tools/doctor/doctor_judge.h"
 
 #define VIEW_LAG_MS	30000U
 #define VIEW_POLL_MS	300
@@ -104,13 +104,11 @@ static bool tags_change(const json_t *lv, bool removes)
 
 static void doctor_risks_add(json_t *risks, const char *kind)
 {
-	struct findings findings = { .count = 0 };
+	FINDINGS_AUTO findings = doctor_examine();
 
-	if (!doctor_examine(&findings))
-		for (size_t i = 0; i < findings.count; i++)
-			if (finding_is_risk(&findings.at[i]) && !strcmp(findings.at[i].kind, kind))
-				doc_set_add(risks, findings.at[i].risk);
-	findings_free(&findings);
+	EACH_OF(finding, &findings, finding)
+		if (finding_is_risk(finding) && !strcmp(finding->kind, kind))
+			doc_set_add(risks, finding->risk);
 }
 
 /* Returns a new array of the "KIND:SUBJECT" that are present, or with @removes accepted. */

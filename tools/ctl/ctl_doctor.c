@@ -4,24 +4,23 @@
 #include <errno.h>
 #include <unistd.h>
 
-#include "tools/doctor/doctor_judge.h"
-
-int verb_doctor(const struct call *call, struct cm_errmsg *err)
+struct findings doctor_examine(void)
 {
-	struct findings findings = { .count = 0 };
-	int r;
+	NODE_FACTS_AUTO *facts = node_facts_ask(SECTIONS_ALL, DOCTOR_PATIENCE_MS);
+
+	return node_judge(facts, CHECKS_ALL);
+}
+
+int verb_doctor(const struct call *call, struct cm_errmsg *)
+{
+	FINDINGS_AUTO findings = {};
 
 	if (geteuid())
 		return -EACCES;
-	r = doctor_examine(&findings);
-	if (r)
-		cm_err_set(err, "%s", cm_strerror(r));
-	else if (call->as_json)
+	findings = doctor_examine();
+	if (call->as_json)
 		findings_print_json(call->screen.out, &findings);
 	else
 		findings_print(&call->screen, &findings);
-	if (!r && findings_worst(&findings) == VERDICT_PROBLEM)
-		r = EXIT_FAILED;
-	findings_free(&findings);
-	return r;
+	return findings_worst(&findings) == VERDICT_PROBLEM ? EXIT_FAILED : EXIT_OK;
 }

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "lib/daemon/pacemaker.h"
+#include "lib/daemon/paths.h"
 #include "lib/daemon/pidfile.h"
-#include "lib/report/corosync_state.h"
-#include "lib/report/prerequisites.h"
+#include "lib/report/facts/node_facts.h"
 #include "tools/common/cmlvm_ask.h"
 #include "tools/ctl/ctl.h"
 #include "tools/setup/remote.h"
@@ -26,6 +26,13 @@ static struct remote_job run_here(const char *command, const char *input)
 	return job;
 }
 
+static struct membership cluster_get(void)
+{
+	NODE_FACTS_AUTO *facts = node_facts_ask(SECTION_BIT(COROSYNC), 1000 * COMMAND_LIMIT_S);
+
+	return facts->corosync.cluster;
+}
+
 /* An agent exits with 0 for "on". One that fails, as after a power cut, knows nothing. */
 static bool is_powered_on(uint32_t nodeid)
 {
@@ -34,11 +41,11 @@ static bool is_powered_on(uint32_t nodeid)
 }
 
 /* Sets *@names to those of the absent nodes. */
-static int absent_check(const struct corosync_state *state, const char **names,
+static int absent_check(const struct membership *state, const char **names,
 			struct cm_errmsg *err)
 {
 	for (uint32_t i = 0; i < state->node_count; i++) {
-		const struct corosync_state_node *node = &state->node[i];
+		const struct cluster_node *node = &state->node[i];
 
 		if (node->is_member)
 			continue;
@@ -53,7 +60,7 @@ static int absent_check(const struct corosync_state *state, const char **names,
 }
 
 /* The fencing comes first. With quorum, dlm_controld would ask the agent to switch a node on. */
-static int absent_give_up(const struct corosync_state *state, struct cm_errmsg *err)
+static int absent_give_up(const struct membership *state, struct cm_errmsg *err)
 {
 	const char *command = ":";
 	struct remote_job job;
@@ -61,7 +68,7 @@ static int absent_give_up(const struct corosync_state *state, struct cm_errmsg *
 	for (uint32_t i = 0; i < state->node_count; i++)
 		if (!state->node[i].is_member && pidfile_holder(DLM_CONTROLD_PIDFILE))
 			text_add(&command, "; dlm_tool fence_ack %u", state->node[i].id);
-	if (state->lacks_quorum)
+	if (!state->is_quorate)
 		text_add(&command, "; corosync-quorumtool -e %u", state->votes);
 	job = run_here(command, NULL);
 	if (job.status)
@@ -71,11 +78,10 @@ static int absent_give_up(const struct corosync_state *state, struct cm_errmsg *
 
 int verb_force_quorum(const struct call *call, struct cm_errmsg *err)
 {
-	struct corosync_state state, again;
+	struct membership state = cluster_get(), again;
 	const char *names = NULL;
 	int r;
 
-	corosync_state_read(&state, 1000 * COMMAND_LIMIT_S);
 	if (!state.votes) {
 		cm_err_set(err, geteuid() ? "only root may force quorum" :
 			   "corosync is not running on this node: systemctl start corosync");
@@ -100,7 +106,7 @@ int verb_force_quorum(const struct call *call, struct cm_errmsg *err)
 		return -ECANCELED;
 	}
 	/* The answer can take hours, and is true only of the nodes that it was about. */
-	corosync_state_read(&again, 1000 * COMMAND_LIMIT_S);
+	again = cluster_get();
 	for (uint32_t i = 0; i < state.node_count; i++)
 		if (again.node[i].id != state.node[i].id ||
 		    again.node[i].is_member != state.node[i].is_member) {

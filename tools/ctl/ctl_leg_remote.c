@@ -67,9 +67,8 @@ const char *remote_leg_check(struct inventory_mirror *mirror, enum leg_request r
 	if (mirror->mir->has_log ? !view.states.gen : mirror->is_active_elsewhere)
 		return NULL;
 	remaining = (view.states.gen ? view.states.current : leg_bit(0)) & ~mirror->selected;
-	if (!(remaining & view.legs.set.images))
-		return OBSTACLE_LAST_LEG;
-	return !mirror->mir->has_log || (remaining & view.legs.set.logs) ? NULL : OBSTACLE_LAST_LOG;
+	return leg_offline_obstacle(remaining, view.legs.set.images,
+				    mirror->mir->has_log ? view.legs.set.logs : 0);
 }
 
 static int inactive_change(struct inventory_mirror *mirror, enum leg_request request,

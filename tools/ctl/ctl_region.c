@@ -10,9 +10,10 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/o2cb_conf.h"
 #include "lib/report/overview/doc.h"
-#include "tools/doctor/doctor_heartbeat.h"
+#include "tools/ctl/ctl_doctor.h"
 
 #define CHANGE_TIMEOUT_S	120
+#define STATUS_TIMEOUT_S	5
 
 static int ask(const char *request, int timeout_s, struct reply *reply, struct cm_errmsg *err)
 {
@@ -55,26 +56,33 @@ struct column {
 	const char *key, *title;
 };
 
+static const struct object *first_of(const struct reply *status, const char *kind)
+{
+	REPLY_EACH(object, status, kind)
+		return object;
+	return NULL;
+}
+
 /* The key of the first column is the kind of the objects. */
-static void print_table(const struct screen *screen, const struct facts *facts,
+static void print_table(const struct screen *screen, const struct reply *status,
 			const struct column *columns, size_t count)
 {
 	int width[4] = { 0 };
 
-	if (!fact_next(facts, SOURCE_HEARTBEAT, columns[0].key, NULL))
+	if (!first_of(status, columns[0].key))
 		return;
 	fputc('\n', screen->out);
 	for (size_t i = 0; i < count; i++) {
 		size_t len = strlen(columns[i].title);
 
-		FACT_EACH(row, facts, SOURCE_HEARTBEAT, columns[0].key)
+		REPLY_EACH(row, status, columns[0].key)
 			if (strlen(object_get(row, columns[i].key)) > len)
 				len = strlen(object_get(row, columns[i].key));
 		width[i] = i + 1 < count ? (int)len + 2 : 0;
 		screen_ink(screen, INK_HEAD, "%-*s", width[i], columns[i].title);
 	}
 	fputc('\n', screen->out);
-	FACT_EACH(row, facts, SOURCE_HEARTBEAT, columns[0].key) {
+	REPLY_EACH(row, status, columns[0].key) {
 		for (size_t i = 0; i < count; i++) {
 			const char *value = object_get(row, columns[i].key);
 
@@ -84,7 +92,7 @@ static void print_table(const struct screen *screen, const struct facts *facts,
 	}
 }
 
-static void print_tables(const struct screen *screen, const struct facts *facts)
+static void print_tables(const struct screen *screen, const struct reply *status)
 {
 	static const struct column nodes[] = {
 		{ "node", "NODE" }, { "number", "NUMBER" }, { "state", "STATE" },
@@ -95,50 +103,46 @@ static void print_tables(const struct screen *screen, const struct facts *facts)
 		{ "lockspace", "LOCKSPACE" }, { "state", "STATE" }, { "recoveries", "RECOVERIES" },
 		{ "members", "MEMBERS" },
 	};
-	const struct object *cluster = fact_next(facts, SOURCE_HEARTBEAT, "cluster", NULL);
+	const struct object *cluster = first_of(status, "cluster");
 
 	if (!cluster)
 		return;
 	fprintf(screen->out, "Heartbeat of cluster %s: dead time %" PRIu64 " s, watchdog %s\n",
 		object_get(cluster, "cluster"), object_number(cluster, "dead_ms") / 1000,
 		*object_get(cluster, "watchdog") ? object_get(cluster, "watchdog") : "none");
-	print_table(screen, facts, nodes, CM_ARRAY_COUNT(nodes));
-	print_table(screen, facts, regions, CM_ARRAY_COUNT(regions));
-	print_table(screen, facts, lockspaces, CM_ARRAY_COUNT(lockspaces));
+	print_table(screen, status, nodes, CM_ARRAY_COUNT(nodes));
+	print_table(screen, status, regions, CM_ARRAY_COUNT(regions));
+	print_table(screen, status, lockspaces, CM_ARRAY_COUNT(lockspaces));
 }
 
-static void print_warnings(const struct screen *screen, const struct facts *facts)
+static void print_warnings(const struct screen *screen)
 {
-	struct findings findings = { 0 };
-	struct judge judge = { .facts = facts, .findings = &findings };
+	NODE_FACTS_AUTO *facts = node_facts_ask(SECTION_BIT(KERNEL) | SECTION_BIT(HEARTBEAT),
+						DOCTOR_PATIENCE_MS);
+	FINDINGS_AUTO findings = node_judge(facts, CHECK_BIT(FENCING) | CHECK_BIT(DLM));
 
-	check_heartbeat_fencing(&judge);
-	check_heartbeat_dlm(&judge);
 	if (findings_worst(&findings) >= VERDICT_WARNING)
 		fputc('\n', screen->out);
-	for (size_t i = 0; i < findings.count; i++) {
-		if (findings.at[i].verdict < VERDICT_WARNING)
+	EACH_OF(finding, &findings, finding) {
+		if (finding->verdict < VERDICT_WARNING)
 			continue;
-		screen_note(screen, 0, INK_BAD, "WARNING: %s", findings.at[i].text);
-		screen_note(screen, 2, INK_PLAIN, "-> %s", findings.at[i].cure);
+		screen_note(screen, 0, INK_BAD, "WARNING: %s", finding->text);
+		screen_note(screen, 2, INK_PLAIN, "-> %s", finding->advice);
 	}
-	findings_free(&findings);
 }
 
 bool print_heartbeat(const struct screen *screen, bool with_gap)
 {
-	struct facts facts = { 0 };
-	bool is_shown = (!access(DLMD_SOCKET, F_OK) || !access(DLMD_ERROR_FILE, F_OK)) &&
-			!facts_gather_one(&facts, SOURCE_HEARTBEAT) &&
-			!facts_gather_one(&facts, SOURCE_PROCESSES);
+	REPLY_AUTO status = {};
+	struct cm_errmsg ignored;
 
-	if (is_shown) {
-		fputs(with_gap ? "\n" : "", screen->out);
-		print_tables(screen, &facts);
-		print_warnings(screen, &facts);
-	}
-	facts_free(&facts);
-	return is_shown;
+	if (access(DLMD_SOCKET, F_OK) && access(DLMD_ERROR_FILE, F_OK))
+		return false;
+	fputs(with_gap ? "\n" : "", screen->out);
+	if (!ask("status", STATUS_TIMEOUT_S, &status, &ignored))
+		print_tables(screen, &status);
+	print_warnings(screen);
+	return true;
 }
 
 static json_t *value_new(const char *key, char *value)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* ctl_top.c - rates of nodes, of the cluster's LVs and of this node's mirrors: the busiest first. */
+/* ctl_top.c - rates of nodes, of the cluster's LVs and of this node's mirrors, busiest first. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -117,8 +117,8 @@ static void load_print(const struct screen *screen, const json_t *view, int widt
 			fputc('\n', screen->out);
 		}
 		if (lv_nr < LVS_SHOWN)
-			fprintf(screen->out, "%-*s %9s %9s %7" PRIu64 " %7" PRIu64 " %7.2f ms  %s\n",
-				width, doc_text(lv, "name"),
+			fprintf(screen->out, "%-*s %9s %9s %7" PRIu64 " %7" PRIu64
+				" %7.2f ms  %s\n", width, doc_text(lv, "name"),
 				size_text(doc_number(lv, "read_bytes")).text,
 				size_text(doc_number(lv, "write_bytes")).text,
 				doc_number(lv, "reads"), doc_number(lv, "writes"),

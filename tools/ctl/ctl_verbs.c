@@ -236,7 +236,7 @@ const struct verb ctl_verbs[] = {
 	 .summary = "continue with the LVM metadata on one PV",
 	 .details = "The VG then lacks any changes that only its other PVs record.\n",
 	 .options = {YES}},
-	{"accept-pv", .run = verb_accept_pv, .names = NAMES_ANY, .group = GROUP_RECOVER,
+	{"accept-pv", .run = verb_accept_pv, .names = NAMES_ANY, .group = GROUP_MAINTAIN,
 	 .arguments = "VG DEVICE", .completion = ":vg :file",
 	 .summary = "declare that a PV has moved to the LUN of a device",
 	 .details = "The VG then writes to that LUN. Run it on one node.\n", .options = {YES}},

@@ -168,6 +168,28 @@ static void sighting_note(struct notifier *notifier, json_t *problem, const char
 		doc_set_number(sighting, "due_after", doc_number(entry, "time"));
 }
 
+/*
+ * The legs of an array that has returned are out for up to two minutes more. That continues the
+ * array's fault, if it was announced. Returns whether @problem does so.
+ */
+static bool outage_continue(struct notifier *notifier, const json_t *problem, uint64_t now_ms)
+{
+	bool continues = false;
+
+	if (!doc_is(problem, "kind", "leg-failed"))
+		return false;
+	DOC_EACH_MEMBER(entry, notifier->ledger) {
+		if (!doc_is(entry, "kind", "array-down") &&
+		    !doc_is(entry, "kind", "array-unreachable"))
+			continue;
+		if (!doc_is(entry, "name", doc_text(problem, "array")))
+			continue;
+		doc_set_number(doc_child(notifier->sightings, DOC_KEY(entry)), "last_ms", now_ms);
+		continues = true;
+	}
+	return continues;
+}
+
 static void sightings_update(struct notifier *notifier, const struct notify_round *round)
 {
 	bool is_certain = is_complete(round->view);
@@ -176,6 +198,8 @@ static void sightings_update(struct notifier *notifier, const struct notify_roun
 	void *next;
 
 	DOC_EACH(problem, doc_get(round->view, "problems")) {
+		if (outage_continue(notifier, problem, round->now_ms))
+			continue;
 		DOC_EACH(name, doc_get(problem, "names"))
 			sighting_note(notifier, problem, doc_string(name), round->now_ms);
 		if (!json_array_size(doc_get(problem, "names")))

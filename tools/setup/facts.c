@@ -15,31 +15,18 @@
 #include "lib/daemon/o2cb_conf.h"
 #include "lib/daemon/pacemaker.h"
 #include "lib/device/mount_table.h"
-#include "lib/report/corosync_state.h"
-#include "lib/report/prerequisites.h"
-#include "tools/doctor/doctor_ask.h"
+#include "lib/report/facts/questions.h"
 #include "tools/setup/corosync_conf.h"
 
 #define PATIENCE_MS	60000U
-#define PV_FIELDS	"pv_major,pv_minor,pv_name,pv_free,pv_tags,vg_name,vg_lock_args,vg_tags," \
-			"vg_extent_size"
+#define LVM_SECTIONS	(SECTION_BIT(LVM_CONF) | SECTION_BIT(PVS) | SECTION_BIT(LVS))
+#define SECTIONS \
+	(SECTION_BIT(KERNEL) | SECTION_BIT(FILES) | SECTION_BIT(UNITS) | \
+	 SECTION_BIT(MODULE_FILES) | SECTION_BIT(COROSYNC) | LVM_SECTIONS)
 /* Prints "PATH BLOCKS BLOCK_SIZE" for a mount, and "PATH" for what a mount would hide. */
 #define MOUNT_POINTS_SCRIPT \
 	"for p in $0; do if mountpoint -q $p; then stat -f -c '%n %b %S' $p; " \
 	"elif [ -e $p ] && [ -n \"$(ls -A $p)\" ]; then echo $p; fi; done 2> /dev/null"
-
-#define PROGRAM(...) { .argv = (const char *const[]){ __VA_ARGS__, NULL } }
-/* These take no lock, so they work before the cluster does. */
-#define LVM_REPORT(command, fields) \
-	PROGRAM(LVM_PATH, command, "--readonly", "--shared", "--foreign", "--nameprefixes", \
-		"--noheadings", "--unquoted", "--reportformat", "basic", "--separator", " ", \
-		"--units", "b", "--nosuffix", "--config", \
-		"global/use_lvmlockd=0 devices/hints=\"none\"", "-o", fields)
-
-enum {
-	ASK_UNITS, ASK_QDEVICE, ASK_MODULE, ASK_RUNNING, ASK_PROGRAMS, ASK_MOUNT_POINTS,
-	ASK_LVM_CONF, ASK_PVS, ASK_LVS,
-};
 
 const char *facts_file(const json_t *facts, const char *path)
 {
@@ -118,15 +105,6 @@ static void network_add(json_t *facts, const json_t *names)
 	}
 }
 
-static void lockspaces_add(json_t *facts)
-{
-	PATH_EACH(path, "/sys/kernel/dlm/*")
-		doc_set_add(doc_child(facts, "lockspaces"), basename(path));
-	/* A node that has failed stays there until it is fenced. */
-	PATH_EACH(path, DLM_CLUSTER_DIR "/spaces/*/nodes/*")
-		doc_set_add(doc_child(facts, "lock_holders"), basename(path));
-}
-
 /* softdog is the one without hardware, and ipmi_watchdog has no entry in sysfs. */
 static const char *watchdog_module(const char *device)
 {
@@ -161,52 +139,45 @@ static void watchdog_add(json_t *facts, const char *wanted)
 	globfree(&found);
 }
 
-/* The words KEY=VALUE of @text, which @separators divide. */
-static json_t *pairs_of(const char *text, const char *separators)
+static void daemons_add(json_t *facts, const struct node_facts *node)
 {
-	json_t *pairs = json_object();
+	static const char *const states[] = {
+		[UNIT_DISABLED] = "disabled", [UNIT_ENABLED] = "enabled", [UNIT_MASKED] = "masked",
+	};
 
-	TEXT_EACH_WORD(word, text, separators) {
-		const char *value = strchr(word, '=');
+	for (enum unit_id id = 0; id < UNIT_COUNT; id++) {
+		json_t *unit = doc_child(doc_child(facts, "units"), unit_name(id));
 
-		if (value && value[1])
-			doc_set(pairs, text_part(word, (size_t)(value - word)),
-				json_string(text_escape(value + 1)));
+		doc_set(unit, "is_active", json_boolean(node->units.is_active[id]));
+		doc_set_text(unit, "state", states[node->files.unit[id]]);
 	}
-	return pairs;
+	for (enum daemon_id id = 0; id < DAEMON_COUNT; id++)
+		if (daemon_runs(node, id))
+			doc_set_add(doc_child(facts, "running"), daemon_name(id));
+	if (node->kernel.has_pacemaker)
+		doc_set_add(doc_child(facts, "running"), "pacemakerd");
+	doc_set(facts, "has_systemd", json_boolean(node->kernel.has_systemd));
+	doc_set(facts, "pacemaker_owns_locks", json_boolean(node->files.pacemaker_owns_locks));
+	doc_set(facts, "has_loaded_module", json_boolean(*node->kernel.module_version));
+	doc_set(facts, "has_module",
+		json_boolean(*node->kernel.module_version || *node->module_files.version));
 }
 
-static void units_add(json_t *facts, const char *text)
+static void cluster_add(json_t *facts, const struct node_facts *node)
 {
-	while (text && *text) {
-		const char *end = strstr(text, "\n\n") ?: text + strlen(text);
-		json_auto_t *said = pairs_of(text_part(text, (size_t)(end - text)), "\n");
-		const char *id = doc_text(said, "Id");
-		const char *name = text_part(id, (size_t)((strrchr(id, '.') ?: id) - id));
-		json_t *unit = doc_child(doc_child(facts, "units"), name);
+	const struct membership *cluster = &node->corosync.cluster;
 
-		doc_set(unit, "is_active", json_boolean(doc_is(said, "ActiveState", "active")));
-		doc_set_text(unit, "state", doc_text(said, "UnitFileState"));
-		text = end + strspn(end, "\n");
+	doc_set_text(facts, "cluster", cluster->name);
+	doc_set(facts, "is_two_node", json_boolean(cluster->has_two_node_setting));
+	EACH_OF(listed, cluster, node) {
+		doc_set_add(doc_child(facts, "listed"), text_printf("%u", listed->id));
+		if (listed->is_member)
+			doc_set_add(doc_child(facts, "members"), text_printf("%u", listed->id));
 	}
-}
-
-static void corosync_add(json_t *facts, const char *qdevice)
-{
-	struct corosync_state state;
-
-	corosync_state_read(&state, PATIENCE_MS);
-	doc_set_text(facts, "cluster", state.cluster);
-	doc_set(facts, "is_two_node", json_boolean(state.is_two_node));
-	EACH_OF(node, &state, node) {
-		doc_set_add(doc_child(facts, "listed"), text_printf("%u", node->id));
-		if (node->is_member)
-			doc_set_add(doc_child(facts, "members"), text_printf("%u", node->id));
-	}
-	TEXT_EACH_LINE(line, qdevice)
-		if (text_starts(line, "Tie-breaker:"))
-			doc_set_number(facts, "tie_breaker",
-				       strtoul(line + strcspn(line, "0123456789"), NULL, 10));
+	EACH_OF(lockspace, &node->kernel, lockspace)
+		doc_set_add(doc_child(facts, "lockspaces"), lockspace->name);
+	EACH_OF(nodeid, &node->kernel, lock_holder)
+		doc_set_add(doc_child(facts, "lock_holders"), text_printf("%u", *nodeid));
 }
 
 static void mount_points_add(json_t *facts, const char *text)
@@ -224,65 +195,44 @@ static void mount_points_add(json_t *facts, const char *text)
 	}
 }
 
-static uint64_t mib_of(const json_t *row, const char *field)
+static void vg_add(json_t *doc, const struct node_facts *node, const struct vg_facts *vg)
 {
-	return strtoull(doc_text(row, field), NULL, 10) >> 20;
+	doc_set_text(doc, "lock_args", vg->lock_args);
+	doc_set_number(doc, "extent_mib", vg->extent_bytes >> 20);
+	if (vg->missing_count)
+		doc_set_number(doc, "missing_pvs", vg->missing_count);
+	TEXT_EACH_WORD(tag, vg->tags, ",")
+		doc_set_add(doc_child(doc, "tags"), tag);
+	EACH_OF(pv, &node->pvs, pv)
+		if (!strcmp(pv->vg, vg->name))
+			doc_set_add(doc_child(doc, "pvs"), text_escape(pv->name));
+	EACH_OF(lv, &node->lvs, lv) {
+		if (strcmp(lv->vg, vg->name) != 0)
+			continue;
+		doc_set_text(doc_child(doc, "lvs"), lv->name, lv->tags);
+		doc_set_number(doc_child(doc, "lv_mib"), lv->name, lv->size_bytes >> 20);
+	}
 }
 
-static void pv_add(json_t *vg, const json_t *row)
+static void lvm_add(json_t *facts, const struct node_facts *node, const json_t *request)
 {
-	doc_set_text(vg, "lock_args", doc_text(row, "LVM2_VG_LOCK_ARGS"));
-	doc_set_number(vg, "extent_mib", mib_of(row, "LVM2_VG_EXTENT_SIZE"));
-	TEXT_EACH_WORD(tag, doc_text(row, "LVM2_VG_TAGS"), ",")
-		doc_set_add(doc_child(vg, "tags"), tag);
-	if (text_starts(doc_text(row, "LVM2_PV_NAME"), "/"))
-		doc_set_add(doc_child(vg, "pvs"), doc_text(row, "LVM2_PV_NAME"));
-	else
-		doc_count(vg, "missing_pvs");
-}
+	const struct vg_facts *vg = facts_vg(node, doc_text(request, "vg"));
+	const struct lvm_conf_facts *conf = &node->lvm_conf;
 
-static void lv_add(json_t *vg, const json_t *row)
-{
-	const char *name = doc_text(row, "LVM2_LV_NAME");
-
-	doc_set_text(doc_child(vg, "lvs"), name, doc_text(row, "LVM2_LV_TAGS"));
-	doc_set_number(doc_child(vg, "lv_mib"), name, mib_of(row, "LVM2_LV_SIZE"));
-}
-
-static json_t *lvm_add(json_t *facts, const char *name, const struct answer *answer)
-{
-	json_auto_t *conf = pairs_of(answer[ASK_LVM_CONF].text, "\n");
-	const char *threshold = doc_text(conf, "snapshot_autoextend_threshold");
-	json_t *pvs = json_object();
-
-	doc_set(facts, "uses_lvmlockd", json_boolean(doc_is(conf, "use_lvmlockd", "1")));
+	doc_set(facts, "uses_lvmlockd", json_boolean(conf->use_lvmlockd));
 	doc_set(facts, "extends_snapshots",
-		json_boolean(strtol(threshold, NULL, 10) < 100));
-	doc_set(facts, "mixes_sector_sizes",
-		json_boolean(doc_is(conf, "allow_mixed_block_sizes", "1")));
-	doc_set(facts, "has_devices_file",
-		json_boolean(doc_is(conf, "use_devicesfile", "1") &&
-			     !access("/etc/lvm/devices/system.devices", F_OK)));
-	TEXT_EACH_LINE(line, answer[ASK_PVS].text) {
-		json_t *row = pairs_of(line, " ");
-
-		doc_set(pvs, text_printf("%s:%s", doc_text(row, "LVM2_PV_MAJOR"),
-					 doc_text(row, "LVM2_PV_MINOR")), row);
-		if (*name && doc_is(row, "LVM2_VG_NAME", name))
-			pv_add(doc_child(facts, "vg"), row);
-	}
-	TEXT_EACH_LINE(line, answer[ASK_LVS].text) {
-		json_auto_t *row = pairs_of(line, " ");
-
-		if (doc_get(facts, "vg") && doc_is(row, "LVM2_VG_NAME", name))
-			lv_add(doc_get(facts, "vg"), row);
-	}
-	for (size_t i = ASK_LVM_CONF; i <= ASK_LVS; i++)
-		if (answer[i].status)
-			doc_set_text(facts, "lvm_error",
-				     answer[i].status == ASK_STUCK ? "a disk does not answer" :
-				     text_last_line(answer[i].text ?: ""));
-	return pvs;
+		json_boolean(conf->snapshot_autoextend_threshold < 100));
+	doc_set(facts, "mixes_sector_sizes", json_boolean(conf->allow_mixed_block_sizes));
+	doc_set(facts, "has_devices_file", json_boolean(conf->use_devicesfile &&
+		!access("/etc/lvm/devices/system.devices", F_OK)));
+	if (vg)
+		vg_add(doc_child(facts, "vg"), node, vg);
+	for (enum fact_section section = 0; section < SECTION_COUNT; section++)
+		if (LVM_SECTIONS >> section & 1 && !fact_is_known(node, section))
+			doc_set_text(facts, "lvm_error", node->status[section].state == FACT_STUCK ?
+				     "a disk does not answer" : node->status[section].why);
+	if (!doc_get(facts, "lvm_error"))
+		doc_set(facts, "luns", facts_luns(request, node));
 }
 
 static const char *words_of(const json_t *strings)
@@ -296,51 +246,36 @@ static const char *words_of(const json_t *strings)
 
 static void commands_add(json_t *facts, const json_t *request)
 {
-	const char *vg = doc_text(request, "vg");
-	const struct question question[] = {
-		[ASK_UNITS] = PROGRAM("systemctl", "show",
-				      "--property=Id,ActiveState,UnitFileState", "corosync",
-				      "corosync-qdevice", "dlm", "cmirror-dlmd", "lvmlockd",
-				      "lvmlocks", "cmirrord", "csnapd", "clvmd", "cmirror-iscsi",
-				      "cmirror-nvme", "pacemaker"),
-		[ASK_QDEVICE] = PROGRAM("corosync-qdevice-tool", "-s"),
-		[ASK_MODULE] = PROGRAM("modinfo", "-n", "dm-log-cmirror"),
-		[ASK_RUNNING] = PROGRAM("sh", "-c", "cat /proc/[0-9]*/comm 2> /dev/null"),
-		[ASK_PROGRAMS] = PROGRAM("sh", "-c",
-					 "for p in $0; do echo $p=$(command -v $p); done",
-					 words_of(doc_get(request, "programs"))),
-		[ASK_MOUNT_POINTS] = PROGRAM("sh", "-c", MOUNT_POINTS_SCRIPT,
-					     words_of(doc_get(request, "mount_points"))),
-		[ASK_LVM_CONF] = PROGRAM(LVM_PATH, "lvmconfig", "--typeconfig", "full",
-					 "global/use_lvmlockd", "devices/use_devicesfile",
-					 "devices/allow_mixed_block_sizes",
-					 "activation/snapshot_autoextend_threshold"),
-		[ASK_PVS] = LVM_REPORT("pvs", PV_FIELDS),
-		[ASK_LVS] = LVM_REPORT("lvs", "vg_name,lv_name,lv_tags,lv_size"),
+	enum { QDEVICE, PROGRAMS, MOUNT_POINTS, COUNT };
+	const struct question question[COUNT] = {
+		[QDEVICE] = PROGRAM("corosync-qdevice-tool", "-s"),
+		[PROGRAMS] = PROGRAM("sh", "-c", "for p in $0; do echo $p=$(command -v $p); done",
+				     words_of(doc_get(request, "programs"))),
+		[MOUNT_POINTS] = PROGRAM("sh", "-c", MOUNT_POINTS_SCRIPT,
+					 words_of(doc_get(request, "mount_points"))),
 	};
-	struct answer answer[CM_ARRAY_COUNT(question)];
-	json_auto_t *pvs = NULL;
+	struct answer answer[COUNT];
 
-	ask_all(question, answer, CM_ARRAY_COUNT(question), PATIENCE_MS);
-	units_add(facts, answer[ASK_UNITS].text);
-	corosync_add(facts, answer[ASK_QDEVICE].text);
-	mount_points_add(facts, answer[ASK_MOUNT_POINTS].text);
-	doc_set(facts, "has_loaded_module", json_boolean(!access(MODULE_DIR, F_OK)));
-	doc_set(facts, "has_module",
-		json_boolean(!answer[ASK_MODULE].status || !access(MODULE_DIR, F_OK)));
-	TEXT_EACH_LINE(name, answer[ASK_RUNNING].text)
-		if (text_has_word("dlm_controld cmirror-dlmd lvmlockd pacemakerd cmirrord", name))
-			doc_set_add(doc_child(facts, "running"), name);
-	doc_set(facts, "programs", pairs_of(answer[ASK_PROGRAMS].text, "\n"));
-	pvs = lvm_add(facts, vg, answer);
-	if (!doc_get(facts, "lvm_error"))
-		doc_set(facts, "luns", facts_luns(request, pvs));
-	for (size_t i = 0; i < CM_ARRAY_COUNT(answer); i++)
+	ask_all(question, answer, COUNT, PATIENCE_MS);
+	TEXT_EACH_LINE(line, answer[QDEVICE].text)
+		if (text_starts(line, "Tie-breaker:"))
+			doc_set_number(facts, "tie_breaker",
+				       strtoul(line + strcspn(line, "0123456789"), NULL, 10));
+	TEXT_EACH_LINE(line, answer[PROGRAMS].text) {
+		const char *path = strchr(line, '=');
+
+		if (path && path[1])
+			doc_set_text(doc_child(facts, "programs"),
+				     text_part(line, (size_t)(path - line)), text_escape(path + 1));
+	}
+	mount_points_add(facts, answer[MOUNT_POINTS].text);
+	for (size_t i = 0; i < COUNT; i++)
 		free(answer[i].text);
 }
 
 json_t *facts_collect(const json_t *request)
 {
+	NODE_FACTS_AUTO *node = node_facts_ask(SECTIONS, PATIENCE_MS);
 	json_t *facts = json_object();
 	struct utsname host = { 0 };
 
@@ -350,13 +285,13 @@ json_t *facts_collect(const json_t *request)
 	doc_set_text(facts, "machine_id", line_of("/etc/machine-id"));
 	doc_set_text(facts, "boot_id", line_of("/proc/sys/kernel/random/boot_id"));
 	doc_set(facts, "is_root", json_boolean(!geteuid()));
-	doc_set(facts, "has_systemd", json_boolean(!access("/run/systemd/system", F_OK)));
-	doc_set(facts, "pacemaker_owns_locks", json_boolean(pacemaker_owns_locks()));
 	doc_set(facts, "needs_restart", json_boolean(!access(RESTART_FLAG, F_OK)));
 	doc_set_text(facts, "fence_helper", CM_HELPER_DIR "/fence");
 	files_add(facts, doc_text(request, "vg"));
 	network_add(facts, doc_get(request, "names"));
-	lockspaces_add(facts);
+	daemons_add(facts, node);
+	cluster_add(facts, node);
+	lvm_add(facts, node, request);
 	watchdog_add(facts, doc_text(request, "watchdog"));
 	commands_add(facts, request);
 	return facts;

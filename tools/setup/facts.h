@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * facts.h - what setup needs to know of one node. It changes nothing there.
+ * facts.h - what setup needs to know of one node: its node facts, and what depends on the plan. It
+ * changes nothing there.
  *
  * The request and the answer are JSON objects, and the nodes may run different releases: add keys,
  * or raise FACTS_FORMAT. A "set" is that of doc.h. The request has:
@@ -38,6 +39,7 @@
 #define CM_SETUP_FACTS_H
 
 #include "lib/daemon/paths.h"
+#include "lib/report/facts/node_facts.h"
 #include "lib/report/overview/doc.h"
 #include "tools/setup/text.h"
 
@@ -57,7 +59,7 @@
 json_t *facts_collect(const json_t *request);
 
 /*
- * The block devices. @pvs has LVM's report on each PV under "MAJOR:MINOR". Each result has:
+ * The block devices, by the PVs of @node. Each result has:
  *
  *	device, names	a name that outlasts a reboot, and the set of all names
  *	wwid		the same text for a LUN on all nodes, or ""
@@ -72,7 +74,7 @@ json_t *facts_collect(const json_t *request);
  *	multipaths	the set of the WWIDs by which multipathd knows the maps at or below it
  *	obeys_no_path_timeout	it is a multipath map that queues, and that clvmd may make fail
  */
-json_t *facts_luns(const json_t *request, const json_t *pvs);
+json_t *facts_luns(const json_t *request, const struct node_facts *node);
 
 /* Each VG has its own file, so that two plans do not undo each other. */
 const char *facts_multipath_path(const char *vg);

@@ -75,7 +75,8 @@ static const char *disk_content(json_t *lun, uint64_t size_bytes, bool is_pv, bo
 	return content;
 }
 
-static const char *content_of(json_t *lun, const char *dir, const json_t *pv, bool reads_ends)
+static const char *content_of(json_t *lun, const char *dir, const struct pv_facts *pv,
+			      bool reads_ends)
 {
 	const char *holder = first_match(dir, "holders/*");
 
@@ -83,11 +84,10 @@ static const char *content_of(json_t *lun, const char *dir, const json_t *pv, bo
 		doc_printf(lun, "detail", "/dev/mapper/%s", attribute(holder, "dm/name"));
 		return "path";
 	}
-	if (doc_get(pv, "LVM2_VG_NAME")) {
-		doc_set_text(lun, "detail", doc_text(pv, "LVM2_VG_NAME"));
-		doc_set_number(lun, "free_mib",
-			       strtoull(doc_text(pv, "LVM2_PV_FREE"), NULL, 10) / MIB);
-		TEXT_EACH_WORD(tag, doc_text(pv, "LVM2_PV_TAGS"), ",")
+	if (pv && *pv->vg) {
+		doc_set_text(lun, "detail", pv->vg);
+		doc_set_number(lun, "free_mib", pv->free_bytes / MIB);
+		TEXT_EACH_WORD(tag, pv->tags, ",")
 			doc_set_add(doc_child(lun, "tags"), tag);
 		return "pv";
 	}
@@ -156,7 +156,7 @@ static void name_add(json_t *lun, const char *path)
 		doc_set_text(lun, "device", path);
 }
 
-json_t *facts_luns(const json_t *request, const json_t *pvs)
+json_t *facts_luns(const json_t *request, const struct node_facts *node)
 {
 	struct device_filter *filter = device_filter_load();
 	json_auto_t *luns = json_object(), *wanted = json_object();
@@ -171,7 +171,8 @@ json_t *facts_luns(const json_t *request, const json_t *pvs)
 	}
 	DOC_EACH_MEMBER(lun, luns) {
 		const char *dir = doc_text(lun, "dir");
-		const json_t *pv = doc_get(pvs, DOC_KEY(lun));
+		char *end;
+		const struct pv_facts *pv = facts_pv(node, cm_dev_parse(DOC_KEY(lun), &end));
 		bool is_wanted = doc_flag(request, "lists_luns") || doc_get(wanted, DOC_KEY(lun));
 		bool reads_ends = is_wanted && doc_flag(request, "reads_ends");
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "lib/daemon/o2cb_conf.h"
-#include "lib/report/prerequisites.h"
+#include "lib/report/facts/fence_devices.h"
 #include "tools/setup/layout.h"
 #include "tools/setup/settings.h"
 

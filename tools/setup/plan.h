@@ -9,6 +9,7 @@
 
 #include <stdint.h>
 
+#include "base/counted.h"
 #include "base/err.h"
 #include "tools/setup/text.h"
 
@@ -18,11 +19,6 @@
 #define PLAN_BYTES_MAX		65536U
 #define GFS2_MIB_PER_NODE	32U	/* a small journal, and room for files */
 #define PLAN_HIDDEN		"********"	/* in place of a secret that the nodes have */
-
-/* Over plan->node, plan->lun or plan->file_system, or over such an array of another struct. */
-#define EACH_OF(item, owner, array) \
-	for (typeof(&(owner)->array[0]) (item) = (owner)->array; \
-	     (item) < (owner)->array + (owner)->array##_count; (item)++)
 
 /* In all of these, a text that the plan does not give is NULL, and a number 0. */
 struct plan_host {

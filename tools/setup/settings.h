@@ -6,7 +6,7 @@
 #ifndef CM_SETUP_SETTINGS_H
 #define CM_SETUP_SETTINGS_H
 
-#include "lib/report/prerequisites.h"
+#include "lib/report/facts/fence_devices.h"
 #include "tools/setup/text.h"
 
 #define SETTING_MOUNT_OPTIONS	"noatime,_netdev,nofail,x-systemd.device-timeout=0"

@@ -101,7 +101,7 @@ static int monitor_run(struct work *w, struct cm_errmsg *err)
 	conf_take(&model, w->words ? w->words : "");
 	dmdev_log_to(NULL);	/* a device may be removed at any time */
 	first_scan_prepare();
-	survey_setup_start();
+	survey_node_start();
 	while (events_read(&observer)) {
 		uint64_t next_ms = planner_run(&model, cm_clock_ms()), now_ms;
 

@@ -11,6 +11,7 @@
 #include "daemons/clvmd/survey/inventory.h"
 #include "lib/daemon/creations.h"
 #include "lib/daemon/csnapd_ctl.h"
+#include "lib/report/collect/collect.h"
 #include "lib/report/findings.h"
 #include "lib/report/overview/packing.h"
 #include "lib/report/report_int.h"
@@ -20,6 +21,39 @@
 #define LEAST_WAIT_MS	700U	/* on a busy node, this process may start after its deadline */
 #define PIECE_BYTES	1000
 #define HEAP_STEP_BYTES	(4 << 20)
+
+json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt, ...)
+{
+	json_t *finding = doc_append(doc_array(doc, "findings"), json_object());
+	char text[2048];
+	va_list args;
+
+	va_start(args, fmt);
+	(void)vsnprintf(text, sizeof(text), fmt, args);
+	va_end(args);
+	doc_set_text(finding, "kind", finding_kind(id));
+	doc_set_text(finding, "severity", severity_word(finding_severity(id)));
+	doc_set_text(finding, "text", text);
+	doc_set_text(finding, "advice", advice ?: finding_advice(id, NULL, NULL).text);
+	return finding;
+}
+
+void survey_silence(json_t *doc, const char *source)
+{
+	survey_finding(doc, FINDING_DAEMON_SILENT, NULL, "%s does not answer", source);
+}
+
+json_t *survey_peer(json_t *doc, uint32_t nodeid, const char *name)
+{
+	char key[16];
+	json_t *peer;
+
+	(void)snprintf(key, sizeof(key), "%u", nodeid);
+	peer = doc_child(doc_child(doc, "peers"), key);
+	doc_set_number(peer, "id", nodeid);
+	doc_set_text(peer, "name", name);
+	return peer;
+}
 
 static void node_add(json_t *doc, const struct report *report)
 {
@@ -35,7 +69,7 @@ static void node_add(json_t *doc, const struct report *report)
 	for (char *rest = strdupa(report->proxy_for); rest && *rest;)
 		doc_set_add(doc_child(doc, "proxy_for"), strsep(&rest, ","));
 	if (report->is_kernel_silent)
-		survey_daemon_failed(doc, "device-mapper", NULL, -ETIMEDOUT);
+		survey_silence(doc, "device-mapper");
 }
 
 static void events_add(json_t *doc, const struct report *report)
@@ -69,24 +103,26 @@ static int csnapd_check(const char *socket, json_t *answer)
 
 static struct report report;	/* too large for the stack */
 
-static void status_add(json_t *doc, struct checks *checks, const json_t *probes)
+static void status_add(json_t *doc, struct checks *checks, const json_t *probes,
+		       struct node_facts *facts)
 {
 	const struct report_ask ask = { .socket = CMIRRORD_SOCKET, .is_brief = true,
 					.end_ms = checks->limit.end_ms,
 					.kernel_lock = INVENTORY_DIR };
-	struct cm_errmsg ignored;
-	int r = report_get(&ask, &report, &ignored);
+	struct cm_errmsg err;
+	int r = report_get(&ask, &report, &err);
 
+	node_facts_note(facts, SECTION_CMIRRORD, r, err.text);
 	if (r) {
-		survey_daemon_failed(doc, "cmirrord", "cmirrord", r);
 		(void)!report_alarms_read(&report);
 	} else {
+		cmirrord_facts_take(&facts->cmirrord, &report);
 		node_add(doc, &report);
 	}
 	survey_storage(doc, probes);
 	r = checks_result(checks, "csnapd");
 	if (r && r != -ECONNREFUSED)
-		survey_daemon_failed(doc, "csnapd", "csnapd", r);
+		survey_silence(doc, "csnapd");
 	r = r ? report_snapshots_recall(&report, CM_RUN_DIR, r) :
 		report_snapshots_read(&report, CM_RUN_DIR, 1);
 	CM_ASSERT(!r);	/* no memory, as in doc.h */
@@ -113,29 +149,26 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	struct checks checks = { INVENTORY_DIR,
 				 .limit.end_ms = MAX(end_ms, now_ms + LEAST_WAIT_MS) };
 	struct checks raid = checks;
-	bool is_clustered = !strcmp(text, " corosync");
+	NODE_FACTS_AUTO *facts = node_facts_new();
 
 	(void)mallopt(M_TOP_PAD, HEAP_STEP_BYTES);
 	survey_pvs_ask(&checks, probes);
 	survey_settings_ask(&checks, probes);
 	checks_add(&checks, "csnapd", csnapd_check, CSNAPD_SOCKET);
-	if (is_clustered)
-		survey_daemons_ask(&checks);
+	survey_node_ask(&checks, !strcmp(text, " corosync"));
 	checks_start(&checks);
 	survey_raid_start(&raid);
 	/* Before the status, which then shows the mirror of any command that has ended. */
 	creations_each(CREATIONS_DIR, creation_add, doc);
-	status_add(doc, &checks, probes);
+	status_add(doc, &checks, probes, facts);
 	doc_share(doc);
 	if (!doc_flag(probes, "is_local"))
 		survey_shared_vgs(doc, probes);
 	survey_raid(doc, &raid);
 	survey_pvs(doc, &checks, probes);
 	survey_settings(doc, &checks);
-	if (is_clustered) {
-		survey_daemons(doc, &checks);
-		survey_setup(doc, &checks, &report);
-	}
+	survey_node(doc, &checks, facts);
+	survey_notify(doc, &facts->files.conf.notify);
 	text = doc_pack(doc);
 	if (!text) {
 		cm_err_set(err, "no memory for the report");

@@ -5,8 +5,8 @@
 
 #include "daemons/clvmd/survey/checks.h"
 #include "daemons/clvmd/worker/work.h"
-#include "lib/cluster/membership.h"
 #include "lib/daemon/notify_conf.h"
+#include "lib/report/facts/node_facts.h"
 #include "lib/report/overview/overview.h"
 #include "lib/report/report.h"
 
@@ -15,8 +15,7 @@ extern const struct work_ops work_survey_ops;
 /* These add the checks that the functions below wait for. @probes is INVENTORY_PROBES. */
 void survey_pvs_ask(struct checks *checks, const json_t *probes);
 void survey_settings_ask(struct checks *checks, const json_t *probes);
-void survey_daemons_ask(struct checks *checks);
-void survey_setup_ask(struct checks *checks);
+void survey_node_ask(struct checks *checks, bool is_clustered);
 /* @own has no other check, because libdevmapper is for one thread. */
 void survey_raid_start(struct checks *own);
 
@@ -31,15 +30,12 @@ void survey_shared_vgs(json_t *doc, const json_t *probes);
 void survey_raid(json_t *doc, struct checks *own);
 void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes);
 void survey_settings(json_t *doc, struct checks *checks);
+/* @facts has the section of cmirrord, and gets the others that health depends on. */
+void survey_node(json_t *doc, struct checks *checks, struct node_facts *facts);
 void survey_notify(json_t *doc, const struct notify_conf *conf);
-void survey_daemons(json_t *doc, struct checks *checks);
-void survey_setup(json_t *doc, struct checks *checks, const struct report *report);
 
 /* When clvmd starts: notes which fence devices dlm_controld has loaded. */
-void survey_setup_start(void);
-/* The part of the check "corosync" that survey_setup() uses. */
-void survey_setup_cluster(json_t *answer, const struct nodelist *list,
-			  const struct membership *state);
+void survey_node_start(void);
 
 /*
  * Returns a new object with @load's value for each file in @dir that is named by a dm UUID. It is
@@ -52,8 +48,7 @@ json_t *dir_cache_load(const char *dir, uint64_t stamp, const char *cache,
 /* With NULL for @advice, that of the table. */
 json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt,
 		       ...) CM_PRINTF(4, 5);
-/* @result: -ECONNREFUSED if it is not running, or another error. */
-void survey_daemon_failed(json_t *doc, const char *name, const char *unit, int result);
+void survey_silence(json_t *doc, const char *source);
 json_t *survey_peer(json_t *doc, uint32_t nodeid, const char *name);
 
 #endif

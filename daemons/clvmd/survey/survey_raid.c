@@ -84,7 +84,7 @@ void survey_raid(json_t *doc, struct checks *own)
 	if (!own->first)
 		return;
 	if (checks_result(own, "raid"))
-		survey_daemon_failed(doc, "dm-raid", NULL, -ETIMEDOUT);
+		survey_silence(doc, "dm-raid");
 	states = doc_get(checks_answer(own, "raid"), "vgs");
 	DOC_EACH_MEMBER(vg, doc_get(doc, "vgs"))
 		doc_set(vg, "raid", json_incref(doc_get(states, doc_text(vg, "name"))));

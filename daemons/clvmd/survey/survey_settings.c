@@ -4,11 +4,9 @@
 
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
-#include "lib/daemon/conf.h"
-#include "lib/daemon/paths.h"
 #include "lib/device/queueing.h"
-#include "lib/lvm/autoextend.h"
 #include "lib/lvm/lvm_config.h"
+#include "lib/report/collect/collect.h"
 
 #define SETTINGS_PATH INVENTORY_DIR "/settings"
 
@@ -19,24 +17,19 @@ static void lvm_settings_add(json_t *answer)
 {
 	json_auto_t *last = json_load_file(SETTINGS_PATH, 0, NULL);
 	uint64_t hash = lvm_config_hash();
-	struct autoextend_policy policy;
-	struct dm_config_tree *tree;
+	NODE_FACTS_AUTO *facts = node_facts_new();
+	const struct lvm_conf_facts *conf = &facts->lvm_conf;
 	struct cm_errmsg ignored;
 
 	doc_copy(answer, last, "activation_mode", "use_lvmlockd", "use_devicesfile",
 		 "snapshot_autoextend", "lvm_hash", NULL);
-	if (doc_number(last, "lvm_hash") == hash || lvm_config_read(NULL, &tree, &ignored))
+	if (doc_number(last, "lvm_hash") == hash || lvm_conf_facts_read(facts, &ignored))
 		return;
-	doc_set_text(answer, "activation_mode",
-		     dm_config_find_str(tree->root, "activation/activation_mode", "degraded"));
-	doc_set_text(answer, "use_lvmlockd",
-		     dm_config_find_bool(tree->root, "global/use_lvmlockd", 0) ? "1" : "0");
-	doc_set(answer, "use_devicesfile",
-		json_boolean(dm_config_find_bool(tree->root, "devices/use_devicesfile", 0)));
-	policy = autoextend_policy_of(tree);
-	doc_set_text(answer, "snapshot_autoextend", autoextend_is_on(&policy) ? "on" : "off");
+	doc_set_text(answer, "activation_mode", conf->activation_mode);
+	doc_set_text(answer, "use_lvmlockd", conf->use_lvmlockd ? "1" : "0");
+	doc_set(answer, "use_devicesfile", json_boolean(conf->use_devicesfile));
+	doc_set_text(answer, "snapshot_autoextend", conf->extends_snapshots ? "on" : "off");
 	doc_set_number(answer, "lvm_hash", hash);
-	dm_config_destroy(tree);
 }
 
 static int settings_check(const char *unused, json_t *answer)
@@ -61,17 +54,6 @@ void survey_settings_ask(struct checks *checks, const json_t *probes)
 	checks_add(checks, "settings", settings_check, NULL);
 }
 
-static void conf_judge(json_t *doc)
-{
-	struct cm_errmsg err;
-	struct conf conf;
-
-	conf_defaults(&conf);
-	if (conf_read(CM_CONF_FILE, &conf, &err))
-		survey_finding(doc, FINDING_CONF_INVALID, NULL, "%s", err.text);
-	survey_notify(doc, &conf.notify);
-}
-
 /* A check that is late still ends, and serves the next report. */
 void survey_settings(json_t *doc, struct checks *checks)
 {
@@ -80,8 +62,7 @@ void survey_settings(json_t *doc, struct checks *checks)
 				    json_incref(checks_answer(checks, "settings"));
 
 	if (!settings)
-		survey_daemon_failed(doc, "lvmconfig or multipathd", NULL, r);
+		survey_silence(doc, "lvmconfig or multipathd");
 	doc_copy(doc, settings, "activation_mode", "use_lvmlockd", "use_devicesfile", "queueing",
 		 "snapshot_autoextend", NULL);
-	conf_judge(doc);
 }

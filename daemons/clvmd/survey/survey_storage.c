@@ -208,7 +208,7 @@ void survey_storage(json_t *doc, const json_t *probes)
 
 	doc_set(doc, "lists_all_vgs", json_boolean(is_recent));
 	if (!is_recent)
-		survey_daemon_failed(doc, "clvmd's monitor", "clvmd", 0);
+		survey_silence(doc, "clvmd's monitor");
 	DOC_EACH_MEMBER(probed, doc_get(probes, "vgs")) {
 		/* It may have been removed since the monitor's last tick. */
 		if (!doc_flag(probed, "is_used") && !vg_lockspace_instance(DOC_KEY(probed)))

@@ -23,10 +23,8 @@ static const struct absence {
 	  "ask on another node; if this lasts, run cmirrorctl doctor on this one" },
 	{ "refused", "unknown", FINDING_NODE_UNKNOWN, "clvmd is from an incompatible release",
 	  "upgrade the node with the older release, or stop its cmirrord and clvmd" },
-	{ "stopped", "unknown", FINDING_DAEMON_DOWN, "clvmd is not running",
-	  "start it there: systemctl start clvmd" },
-	{ "no-quorum", "unknown", FINDING_NO_QUORUM, "waits for quorum",
-	  "start the absent nodes; " IF_NODES_ARE_OFF },
+	{ "stopped", "unknown", FINDING_DAEMON_DOWN, "clvmd is not running", NULL },
+	{ "no-quorum", "unknown", FINDING_NO_QUORUM, "waits for quorum", NO_QUORUM_AT_BOOT_ADVICE },
 	{ "lost", "unknown", FINDING_NODE_LOST, "left the cluster, awaiting fencing", NULL },
 	{ "apart", "unknown", FINDING_NODE_UNKNOWN, "outside this partition",
 	  "start the node, or restore the cluster network" },
@@ -68,7 +66,8 @@ static void absent_add(struct merge *merge, const json_t *named, const char *wor
 	doc_set_text(node, "state", absence->state);
 	doc_set_text(node, "reason", absence->reason);
 	merge->has_unknown |= doc_is(node, "state", "unknown");
-	problem_describe(problem, "nodes", absence->reason, absence->advice);
+	problem_describe(problem, "nodes", absence->reason,
+			 absence->advice ?: finding_advice(absence->id, NULL, "clvmd").text);
 	problem_add(problem, "nodes", doc_text(node, "name"));
 	if (!strcmp(word, "lost"))
 		doc_set(merge->causes, merge_node_key(node, "id").text, json_incref(problem));

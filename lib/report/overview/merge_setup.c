@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "lib/report/overview/merge.h"
-#include "lib/report/prerequisites.h"
 
 struct review {
 	struct merge *merge;
@@ -43,12 +42,6 @@ static const json_t *setup_of(const struct merge *merge, const json_t *node)
 	return doc_get(doc_get(merge->reports, doc_text(node, "name")), "setup");
 }
 
-static void node_raise(const struct review *r, const json_t *node, const json_t *finding)
-{
-	problem_add(problem_raise(r, finding, merge_node_key(node, "id").text), "nodes",
-		    doc_text(node, "name"));
-}
-
 /* A port also seems closed while its node is failing, which has a problem of its own. */
 static void findings_take(const struct review *r, const json_t *node)
 {
@@ -57,26 +50,15 @@ static void findings_take(const struct review *r, const json_t *node)
 					      merge_node_key(finding, "node").text);
 
 		if (!doc_get(finding, "node") || doc_is(other, "state", "up"))
-			node_raise(r, node, finding);
+			problem_add(problem_raise(r, finding, merge_node_key(node, "id").text),
+				    "nodes", doc_text(node, "name"));
 	}
-}
-
-/* A node that has chosen dm-log-userspace reports nothing. */
-static void module_judge(const struct review *r, const json_t *node)
-{
-	json_auto_t *finding = NULL;
-
-	if (!doc_is(setup_of(r->merge, node), "module", "absent"))
-		return;
-	finding = finding_make(FINDING_MODULE_MISSING, NULL,
-			       "cmirrord runs without the kernel module, which mirrors need");
-	node_raise(r, node, finding);
 }
 
 /* @values maps each value of @key to the set of nodes that have it. */
 static void setting_judge(const struct review *r, const char *key, json_t *values)
 {
-	json_auto_t *finding = finding_make(setting_finding(key), key, "");
+	json_auto_t *finding = finding_make(finding_of_setting(key), key, "");
 	json_auto_t *names = json_object();
 	json_t *problem;
 
@@ -126,10 +108,8 @@ void merge_setup(struct merge *merge, json_t *view)
 	DOC_EACH_MEMBER(vg, merge->vgs)
 		(void)json_object_update(accepted, doc_get(vg, "accepted_setup"));
 	doc_set(view, "accepted_risks", doc_sorted(accepted));
-	DOC_EACH(node, doc_get(view, "nodes")) {
+	DOC_EACH(node, doc_get(view, "nodes"))
 		findings_take(&r, node);
-		module_judge(&r, node);
-	}
 	settings_judge(&r, doc_get(view, "nodes"));
 	DOC_EACH_MEMBER(vg, merge->vgs)
 		if (doc_flag(vg, "is_nearly_full"))

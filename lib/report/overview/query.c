@@ -12,7 +12,7 @@
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/pacemaker.h"
-#include "lib/report/corosync_state.h"
+#include "lib/report/facts/node_facts.h"
 #include "lib/report/overview/merge.h"
 #include "lib/report/overview/overview.h"
 #include "lib/report/overview/packing.h"
@@ -91,20 +91,22 @@ static json_t *answer_of(const struct object *node, uint64_t replied_ms, bool ha
 /* At boot, clvmd starts only with quorum. Returns false if that is not why it is absent. */
 static bool absent_nodes_add(json_t *answers)
 {
-	struct corosync_state state;
+	NODE_FACTS_AUTO *facts = node_facts_ask(SECTION_BIT(COROSYNC), COROSYNC_MS);
+	const struct membership *cluster = &facts->corosync.cluster;
 
-	corosync_state_read(&state, COROSYNC_MS);
-	for (uint32_t i = 0; state.lacks_quorum && i < state.node_count; i++) {
+	if (!cluster->own_id || cluster->is_quorate)
+		return false;
+	EACH_OF(node, cluster, node) {
 		json_t *answer;
 
-		if (state.node[i].is_member)
+		if (node->is_member)
 			continue;
 		answer = doc_append(answers, json_object());
-		doc_set_number(answer, "id", state.node[i].id);
-		doc_set_text(answer, "name", state.node[i].name);
+		doc_set_number(answer, "id", node->id);
+		doc_set_text(answer, "name", node->name);
 		doc_set_text(answer, "error", "apart");
 	}
-	return state.lacks_quorum;
+	return true;
 }
 
 /* Without clvmd, this node does not know its id. */

@@ -72,7 +72,8 @@ typed_only_in_blocks() {
 	commands=$(sed -nE 's/^(n[0-9]|all|build)# //p' "$1")
 	! grep -E $'^(    |\t| *```| *~~~)' <<< "$text" || die "$1: a block that is not run"
 	while IFS= read -r span; do
-		[[ $span == *' '* ]] || continue
+		# A line of a plan may begin with the name of a program, such as link.
+		[[ $span == *' '* && ! $span =~ ^[a-z]+\ [A-Z]+: ]] || continue
 		type -P -- "${span%% *}" > /dev/null || [[ $span =~ ^(cm|clvmd|scripts/|test/) ]] ||
 			continue
 		[[ $'\n'$commands == *$'\n'"$span"* ]] || die "$1: never run: $span"

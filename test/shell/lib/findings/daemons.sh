@@ -12,7 +12,6 @@ finding_daemon_down() {
 	on 2 lvchange -aln vg/data
 	daemon_end 2 KILL cmirrord
 	raised 'cmirrord is not running' 2
-	consult_doctor 2 'cmirrord does not run'
 	follow 2 systemctl
 	ended
 	on 2 lvchange -aly vg/data
@@ -22,6 +21,14 @@ finding_csnapd_down() {
 	daemon_end 2 TERM csnapd
 	raised 'n2: csnapd is not running'
 	follow 2 systemctl
+	ended
+}
+
+finding_module_required() {
+	on 2 "cp /etc/cmirror/cmirror.conf /tmp/ && sed -i /^client/d /etc/cmirror/cmirror.conf"
+	raised 'n2: Linux .* has not loaded the kernel module'
+	advises 'or set client = "connector"'
+	on 2 cp /tmp/cmirror.conf /etc/cmirror/
 	ended
 }
 
@@ -95,7 +102,6 @@ finding_warning() {
 	leg_spoil data_mimage_1 1
 	ctl_says 1 0 'marked out of sync' check --repair vg/data
 	raised 'recovery waits( for clvmd on|:) n2' 1
-	consult_doctor 1 'recovery waits.*clvmd'
 	advises 'start (clvmd on that node|it there)'
 	on 2 clvmd
 	ended

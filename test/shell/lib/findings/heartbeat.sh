@@ -23,9 +23,8 @@ finding_heartbeat_lost() {
 	hb_command="cmirror-dlmd --no-watchdog ${hb_devices:?}" node_return
 	view_wait 1 'lv("data") | .health, .active_on' 'in-sync n1 n2'
 	on 2 pkill -KILL -x cmirror-dlmd
-	raised 'the heartbeat shows n2 as awaiting-fencing'
-	consult 1 'cmirrorctl region' 'n2 .*awaiting-fencing'
-	consult_doctor 1 'n2 is not fenced'
+	raised 'n2 is not fenced yet'
+	on 1 cmirrorctl region status | has 'n2 .*awaiting-fencing'
 	advises 'reset it'
 	crash 2
 	ended 'warning node-down'

@@ -72,14 +72,6 @@ doctor_agrees() { # SEVERITY REGEX NODE
 	fi || check_say "the doctor on node $3, for $1 in a $(problem_get health) view: $said"
 }
 
-# An exception that keeps a released exit code: a stopped VG is a problem for the doctor.
-doctor_demands_locks() {
-	local said
-	said=$(on 1 cmirrorctl doctor --json | doctor_complaints)
-	has '^problem lvmlockd: the locks of VG .* are not started' <<< "$said" ||
-		check_say "the doctor: $said"
-}
-
 # A notice is named, but changes no exit status.
 notice_agrees() { # REGEX
 	local said
@@ -97,7 +89,7 @@ outputs_agree() { # KIND SEVERITY CLASS REGEX [NODE]
 		bus_agrees "$1" "$2" "$4" &&
 		{ [ $# = 4 ] || node_health_agrees "$2" "$4" "$5"; } &&
 		case $1 in
-		no-vg | vg-stopped) doctor_demands_locks ;;
+		no-vg | vg-stopped) doctor_agrees "$2" 'locks of VG .* are not started' 1 ;;
 		*) doctor_agrees "$2" "$4" "${5:-1}" ;;
 		esac
 }

@@ -376,8 +376,9 @@ int spread_refuse(const struct vg_lv *lv, const struct opts *opts, int r)
 {
 	if (r != -ENOSPC)
 		return STOCK_FAILED;
-	(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure domain. Extend "
-		      "it in smaller steps, or add a PV for the leg that lacks room; " DOMAINS_OVERRIDE ".\n", lv->vg, lv->lv);
+	(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure domain. "
+		      "Extend it in smaller steps, or add a PV for the leg that lacks room; "
+		      DOMAINS_OVERRIDE ".\n", lv->vg, lv->lv);
 	policy_explain_snapshots(lv, opts);
 	return STOCK_FAILED;
 }

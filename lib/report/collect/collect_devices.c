@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * collect_devices.c - the clustered mirrors of this kernel, and what lies on them. It reads sysfs,
+ * because device-mapper would ask cmirrord. It opens no mirror, and enters no file system.
+ */
+#include <string.h>
+#include <sys/sysmacros.h>
+
+#include "base/file.h"
+#include "base/sysfs.h"
+#include "lib/device/mount_table.h"
+#include "lib/metadata/mir.h"
+#include "lib/report/collect/collect.h"
+
+#define DEPTH_MAX 8U	/* of devices on devices */
+
+static bool has_layer(const char *dir, const char *layer)
+{
+	char uuid[FACT_NAME_BYTES];
+
+	return cm_sysfs_line(uuid, sizeof(uuid), "%s/dm/uuid", dir) &&
+	       !strncmp(uuid, "LVM-", strlen("LVM-")) && !strcmp(strrchr(uuid, '-') + 1, layer);
+}
+
+/* Is the device at @dir in sysfs a clustered mirror, or on one within @depth? @name gets VG/LV. */
+static bool mirror_find(const char *dir, unsigned int depth, char name[FACT_NAME_BYTES])
+{
+	PATHS_AUTO below = paths_find("%s/slaves/dm-*", dir);
+	char dm_name[FACT_NAME_BYTES];
+
+	for (size_t i = 0; i < below.gl_pathc; i++)
+		if (has_layer(below.gl_pathv[i], MIR_STORE_LAYER))
+			depth = 0;	/* a snapshot does not write to its origin */
+	for (size_t i = 0; i < below.gl_pathc; i++) {
+		if (has_layer(below.gl_pathv[i], MIR_LEG_LAYER) &&
+		    cm_sysfs_line(dm_name, sizeof(dm_name), "%s/dm/name", dir)) {
+			report_lv_name(dm_name, name);
+			return true;
+		}
+		if (depth && mirror_find(below.gl_pathv[i], depth - 1, name))
+			return true;
+	}
+	return false;
+}
+
+static void uses_add(struct device_facts *devices, enum use_kind kind, const char *table)
+{
+	MOUNT_EACH(mount, table) {
+		struct use_facts use = { .kind = kind };
+		dev_t dev = mount_device(&mount);
+		char dir[64];
+
+		(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
+		if (!dev || !HAS_ROOM(devices, use) || !mirror_find(dir, DEPTH_MAX, use.mirror))
+			continue;
+		FACT_SET(use.where, mount.point);
+		FACT_SET(use.type, mount.type);
+		use.is_clustered_type = !strcmp(mount.type, "gfs2") || !strcmp(mount.type, "ocfs2");
+		use.has_nolock = strstr(mount.options, "lock_nolock");
+		use.waits_at_boot = !strstr(mount.options, "_netdev") &&
+				    !strstr(mount.options, "noauto");
+		*APPEND_TO(devices, use) = use;
+	}
+}
+
+int devices_facts_read(struct node_facts *facts, struct cm_errmsg *)
+{
+	struct device_facts *devices = &facts->devices;
+
+	PATH_EACH(dir, "/sys/block/dm-*") {
+		struct mirror_device mirror = {};
+
+		if (!mirror_find(dir, 0, mirror.name))
+			continue;
+		mirror.is_suspended = cm_sysfs_number("%s/dm/suspended", dir);
+		*APPEND_TO(devices, mirror) = mirror;
+	}
+	uses_add(devices, USE_MOUNT, MOUNT_TABLE);
+	uses_add(devices, USE_FSTAB, "/etc/fstab");
+	uses_add(devices, USE_SWAP, SWAP_TABLE);
+	return 0;
+}
