@@ -28,23 +28,6 @@
 	"for p in $0; do if mountpoint -q $p; then stat -f -c '%n %b %S' $p; " \
 	"elif [ -e $p ] && [ -n \"$(ls -A $p)\" ]; then echo $p; fi; done 2> /dev/null"
 
-const char *facts_file(const json_t *facts, const char *path)
-{
-	const json_t *text = doc_get(doc_get(facts, "files"), path);
-
-	return text ? text_unescape(doc_string(text)) : NULL;
-}
-
-bool facts_have(const json_t *facts, const char *set, const char *name)
-{
-	return doc_get(doc_get(facts, set), name);
-}
-
-bool facts_have_node(const json_t *facts, const char *set, unsigned int id)
-{
-	return facts_have(facts, set, text_printf("%u", id));
-}
-
 static const char *line_of(const char *path)
 {
 	char line[256];

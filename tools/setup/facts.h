@@ -56,6 +56,13 @@
 /* Exists from a change of cmirror.conf until the daemons have restarted. */
 #define RESTART_FLAG	CM_RUN_DIR "/setup-restart"
 
+enum lun_content {
+	CONTENT_UNREAD, CONTENT_BLANK, CONTENT_EMPTY_PV, CONTENT_PV, CONTENT_REGION, CONTENT_PATH,
+	CONTENT_USED, CONTENT_READ_ONLY, CONTENT_DATA, CONTENT_UNREADABLE, CONTENT_END
+};
+
+const char *lun_content_word(enum lun_content content);
+
 json_t *facts_collect(const json_t *request);
 
 /*
@@ -79,10 +86,5 @@ json_t *facts_luns(const json_t *request, const struct node_facts *node);
 /* Each VG has its own file, so that two plans do not undo each other. */
 const char *facts_multipath_path(const char *vg);
 const char *facts_plan_path(const char *vg);
-
-/* For the answer. A file that is absent is NULL. */
-const char *facts_file(const json_t *facts, const char *path);
-bool facts_have(const json_t *facts, const char *set, const char *name);
-bool facts_have_node(const json_t *facts, const char *set, unsigned int id);
 
 #endif

@@ -49,54 +49,67 @@ static const char *number_of(const char *path)
 	       text_printf("%u:%u", major(st.st_rdev), minor(st.st_rdev));
 }
 
+const char *lun_content_word(enum lun_content content)
+{
+	static const char *const words[CONTENT_END] = {
+		"", "blank", "empty-pv", "pv", "region", "path", "used", "read-only", "data",
+		"unreadable",
+	};
+
+	return words[content];
+}
+
 /* Without @size_bytes, it is only read to tell a used LUN from one that is away. */
-static const char *disk_content(json_t *lun, uint64_t size_bytes, bool is_pv, bool reads_ends)
+static enum lun_content disk_content(json_t *lun, uint64_t size_bytes, bool is_pv, bool reads_ends)
 {
 	static _Alignas(HB_SECTOR_MAX) uint8_t first[HB_SECTOR_MAX];
 	int fd = open(doc_text(lun, "device"), O_RDONLY | O_DIRECT | O_CLOEXEC), r;
 	struct hb_header header;
-	const char *content;
+	enum lun_content content;
 
 	if (fd < 0 || pread(fd, first, sizeof(first), 0) <= 0) {
-		content = "unreadable";
+		content = CONTENT_UNREADABLE;
 	} else if (!size_bytes) {
-		content = "used";
+		content = CONTENT_USED;
 	} else if (!hb_header_decode(first, &header)) {
-		content = "region";
+		content = CONTENT_REGION;
 		doc_printf(lun, "detail", "%" PRIx64 "/%u", header.id, header.count);
 	} else {
 		/* An interrupted vgcreate leaves a label, and nothing after it. */
 		r = blank_check(fd, is_pv ? MIB : 0,
 				reads_ends ? size_bytes : MIN(size_bytes, 2 * MIB));
-		content = r == -EEXIST ? "data" : r ? "unreadable" : is_pv ? "empty-pv" : "blank";
+		if (r)
+			content = r == -EEXIST ? CONTENT_DATA : CONTENT_UNREADABLE;
+		else
+			content = is_pv ? CONTENT_EMPTY_PV : CONTENT_BLANK;
 	}
 	if (fd >= 0)
 		(void)close(fd);
 	return content;
 }
 
-static const char *content_of(json_t *lun, const char *dir, const struct pv_facts *pv,
-			      bool reads_ends)
+static enum lun_content content_of(json_t *lun, const char *dir, const struct pv_facts *pv,
+				   bool reads_ends)
 {
 	const char *holder = first_match(dir, "holders/*");
 
 	if (holder && text_starts(attribute(holder, "dm/uuid"), "mpath-")) {
 		doc_printf(lun, "detail", "/dev/mapper/%s", attribute(holder, "dm/name"));
-		return "path";
+		return CONTENT_PATH;
 	}
 	if (pv && *pv->vg) {
 		doc_set_text(lun, "detail", pv->vg);
 		doc_set_number(lun, "free_mib", pv->free_bytes / MIB);
 		TEXT_EACH_WORD(tag, pv->tags, ",")
 			doc_set_add(doc_child(lun, "tags"), tag);
-		return "pv";
+		return CONTENT_PV;
 	}
 	if (holder && text_starts(attribute(holder, "dm/uuid"), "LVM-"))
 		return disk_content(lun, 0, false, false);
 	if (holder || first_match(dir, "*/partition"))
-		return "used";
+		return CONTENT_USED;
 	if (cm_sysfs_number("%s/ro", dir))
-		return "read-only";
+		return CONTENT_READ_ONLY;
 	return disk_content(lun, cm_sysfs_number("%s/size", dir) * 512, pv, reads_ends);
 }
 
@@ -178,7 +191,8 @@ json_t *facts_luns(const json_t *request, const struct node_facts *node)
 
 		/* Another node may know a wanted LUN by its WWID alone. */
 		if (is_wanted || doc_get(lun, "wwid"))
-			doc_set_text(lun, "content", content_of(lun, dir, pv, reads_ends));
+			doc_set_text(lun, "content",
+				     lun_content_word(content_of(lun, dir, pv, reads_ends)));
 		doc_set(lun, "is_filtered",
 			json_boolean(!device_filter_accepts(filter, doc_text(lun, "device"))));
 		doc_set(lun, "obeys_no_path_timeout",

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/clock.h"
 #include "base/sysfs.h"
@@ -19,7 +20,7 @@ bool fence_test_is_own_node(const struct layout_node *node)
 {
 	char id[64];
 
-	return cm_sysfs_line(id, sizeof(id), BOOT_ID) && doc_is(node->facts, "boot_id", id);
+	return cm_sysfs_line(id, sizeof(id), BOOT_ID) && !strcmp(node->facts->boot_id, id);
 }
 
 static struct remote_job run(const struct layout_node *node, const char *command)
@@ -65,7 +66,7 @@ static const char *return_command(const struct layout *layout, const struct layo
 {
 	const char *command = text_printf("[ $(cat " BOOT_ID ") != %s ] || "
 					  "{ echo 'it has not rebooted'; false; }",
-					  text_quote(doc_text(node->facts, "boot_id")));
+					  text_quote(node->facts->boot_id));
 
 	EACH_OF(fs, layout->plan, file_system)
 		text_add(&command, "; mountpoint %s", fs->mount_point);

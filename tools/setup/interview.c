@@ -173,7 +173,7 @@ static const char *paths_ask(struct interview *in, const char *question)
 		TEXT_EACH_WORD(word, ask(in, question, NULL), SEPARATORS) {
 			const struct blank_lun *lun = lun_listed(in, word);
 
-			if (!lun && (*word != '/' || !lun_named(in->survey.node[0], word)))
+			if (!lun && (*word != '/' || !lun_named(&in->survey.node[0], word)))
 				wrong = word;
 			text_join(&paths, " ", lun ? lun->path : word);
 		}

@@ -37,14 +37,36 @@ void layout_differ(struct layout *layout, const char *fmt, ...)
 	va_end(args);
 }
 
+bool layout_vg_is_taken_down(const struct layout *layout)
+{
+	return layout->vg && set_has(layout->vg->tags, VG_TAG_TAKEN_DOWN);
+}
+
+const struct surveyed_lun *layout_lun_on(const struct layout *layout, const struct layout_lun *lun,
+					 const struct layout_node *node)
+{
+	static const struct surveyed_lun away = { "", "", "", "", .content = CONTENT_UNREADABLE };
+
+	return lun->on[node - layout->node] ?: &away;
+}
+
+static struct surveyed_lv lv_find(const struct layout *layout, const char *name)
+{
+	if (layout->vg)
+		EACH_OF(lv, layout->vg, lv)
+			if (!strcmp(lv->name, name))
+				return *lv;
+	return (struct surveyed_lv){};
+}
+
 uint64_t layout_lv_mib(const struct layout *layout, const char *name)
 {
-	return doc_number(doc_get(layout->vg, "lv_mib"), name);
+	return lv_find(layout, name).size_mib;
 }
 
 const char *layout_lv_tags(const struct layout *layout, const char *name)
 {
-	return json_string_value(doc_get(doc_get(layout->vg, "lvs"), name));
+	return lv_find(layout, name).tags;
 }
 
 /* ---- addresses ---- */
@@ -54,18 +76,17 @@ const char *layout_lv_tags(const struct layout *layout, const char *name)
  * the other nodes know better. With @owner, the address must be one of that node.
  */
 static const char *address_find(const struct layout *layout, const struct plan_host *host,
-				const json_t *owner)
+				const struct surveyed_node *owner)
 {
 	const char *found = NULL;
 
 	EACH_OF(node, layout, node)
-		DOC_EACH(each, doc_get(doc_get(node->facts, "resolved"),
-				       host->address ?: host->name)) {
+		DOC_EACH(each, facts_resolved(node->facts, host->address ?: host->name)) {
 			const char *address = doc_string(each);
 
 			if (text_starts(address, "127.") || !strcmp(address, "::1") ||
 			    strchr(address, '%') ||
-			    (owner && !facts_have(owner, "addresses", address)))
+			    (owner && !set_has(owner->addresses, address)))
 				continue;
 			if (!found || (strchr(found, ':') && !strchr(address, ':')))
 				found = address;
@@ -88,7 +109,7 @@ static void node_address_find(struct layout *layout, struct layout_node *node)
 	else if (first->address && !strchr(first->address, ':') != !strchr(node->address, ':'))
 		layout_refuse(layout, "%s has %s and %s has %s: use either IPv4 or IPv6",
 			      first->name, first->address, node->name, node->address);
-	else if (node->plan->link && (!facts_have(node->facts, "addresses", node->plan->link) ||
+	else if (node->plan->link && (!set_has(node->facts->addresses, node->plan->link) ||
 				      !strcmp(node->plan->link, node->address)))
 		layout_refuse(layout, "%s: %s is not another of its addresses than %s", node->name,
 			      node->plan->link, node->address);
@@ -107,7 +128,7 @@ static void quorum_address_find(struct layout *layout)
 		return;
 	}
 	EACH_OF(node, layout, node)
-		if (facts_have(node->facts, "addresses", layout->quorum_address))
+		if (set_has(node->facts->addresses, layout->quorum_address))
 			layout_refuse(layout, "%s is the node %s: the quorum device must be "
 				      "another machine", host->name, node->name);
 }
@@ -120,12 +141,12 @@ static unsigned int node_identify(struct layout *layout, struct layout_node *nod
 	struct corosync_conf conf;
 
 	corosync_conf_read(facts_file(node->facts, COROSYNC_CONF), &conf);
-	node->hostname = doc_text(node->facts, "hostname");
+	node->hostname = node->facts->hostname;
 	for (const struct layout_node *other = layout->node; other < node; other++) {
-		if (doc_is(node->facts, "boot_id", doc_text(other->facts, "boot_id")))
+		if (!strcmp(node->facts->boot_id, other->facts->boot_id))
 			layout_refuse(layout, "%s and %s are the same machine", other->name,
 				      node->name);
-		else if (doc_is(node->facts, "machine_id", doc_text(other->facts, "machine_id")))
+		else if (!strcmp(node->facts->machine_id, other->facts->machine_id))
 			layout_refuse(layout, "%s and %s have the same /etc/machine-id: give the "
 				      "clone its own; see machine-id(5)", other->name, node->name);
 		else if (!strcasecmp(node->hostname, other->hostname))
@@ -135,7 +156,7 @@ static unsigned int node_identify(struct layout *layout, struct layout_node *nod
 	if (corosync_conf_is_unused(&conf))
 		return 0;
 	node->is_configured = !strcmp(conf.cluster, layout->plan->cluster);
-	node->is_member = node->is_configured && doc_is(node->facts, "cluster", conf.cluster);
+	node->is_member = node->is_configured && !strcmp(node->facts->cluster, conf.cluster);
 	if (!node->is_configured)
 		layout_refuse(layout, "%s belongs to the cluster \"%s\", not %s: correct the plan, "
 			      "or stop corosync there and remove " COROSYNC_CONF, node->name,
@@ -153,7 +174,7 @@ static void reference_choose(struct layout *layout)
 
 		if (node->is_member)
 			rank += COROSYNC_NODES_MAX;
-		else if (!node->is_configured || !doc_get(node->facts, "vg"))
+		else if (!node->is_configured || !node->facts->vg)
 			rank = 0;
 		if (rank > best)
 			layout->reference = node;
@@ -163,7 +184,7 @@ static void reference_choose(struct layout *layout)
 
 bool layout_node_is_named(const struct layout_node *node, const char *name)
 {
-	return !strcasecmp(name, node->name) || facts_have(node->facts, "addresses", name) ||
+	return !strcasecmp(name, node->name) || set_has(node->facts->addresses, name) ||
 	       !strcasecmp(text_part(name, strcspn(name, ".")), node->hostname);
 }
 
@@ -272,7 +293,7 @@ static void nodes_list(const struct plan *plan, const struct survey *survey, str
 	for (unsigned int i = 0; i < plan->node_count; i++)
 		layout->node[i] = (struct layout_node){
 			.plan = &plan->node[i], .name = plan->node[i].name,
-			.facts = survey->node[i] };
+			.facts = &survey->node[i] };
 }
 
 void layout_begin(const struct plan *plan, const struct survey *survey, struct layout *layout)

@@ -21,7 +21,7 @@
 
 struct layout_node {
 	const struct plan_host *plan;
-	const json_t *facts;
+	const struct surveyed_node *facts;
 	const char *name;	/* as in the plan */
 	const char *hostname, *address;
 	const char *fence_args;	/* those for all nodes, then its own; with their secrets */
@@ -41,9 +41,9 @@ struct layout_leaver {
 
 struct layout_lun {
 	const struct plan_lun *plan;
-	const json_t *on[PLAN_NODES_MAX];	/* as in facts_luns(); NULL where it is away */
-	const json_t *seen;			/* the first of those, or NULL */
-	bool is_new;				/* not yet a PV of the VG, or a region */
+	const struct surveyed_lun *on[PLAN_NODES_MAX];	/* NULL where it is away */
+	const struct surveyed_lun *seen;		/* the first of those, or NULL */
+	bool is_new;					/* not yet a PV of the VG, or a region */
 };
 
 struct layout {
@@ -59,7 +59,7 @@ struct layout {
 	const struct layout_node *reference;	/* or NULL */
 	struct corosync_conf corosync;		/* with all nodes */
 	const char *quorum_address;
-	const json_t *vg;			/* as in facts.h, or NULL */
+	const struct surveyed_vg *vg;		/* or NULL */
 	const char *problems, *differences, *warnings;	/* lines, or NULL */
 };
 
@@ -69,6 +69,10 @@ void layout_make(const struct plan *plan, const struct survey *survey, struct la
 /* Only the names of the nodes and their fence arguments, to try those alone. */
 void layout_begin(const struct plan *plan, const struct survey *survey, struct layout *layout);
 
+bool layout_vg_is_taken_down(const struct layout *layout);
+/* Returns the LUN as @node has it, or one without any properties if it is away there. */
+const struct surveyed_lun *layout_lun_on(const struct layout *layout, const struct layout_lun *lun,
+					 const struct layout_node *node);
 /* The tags of the LV, or NULL if it does not exist. */
 const char *layout_lv_tags(const struct layout *layout, const char *name);
 /* Its size, or 0. */

@@ -14,7 +14,7 @@
 
 static uint64_t extent_mib(const struct layout *layout)
 {
-	return doc_number(layout->vg, "extent_mib") ?: EXTENT_MIB;
+	return layout->vg && layout->vg->extent_mib ? layout->vg->extent_mib : EXTENT_MIB;
 }
 
 /* Returns what each leg needs in addition, for the file systems that have a size. */
@@ -97,13 +97,13 @@ static void mount_point_check(struct layout *layout, const struct layout_node *n
 {
 	const char *own = text_printf("/dev/%s/%s", layout->plan->vg, fs->name);
 	const char *device = setting_fstab_device(facts_file(node->facts, FSTAB), fs->mount_point);
-	const char *type = doc_text(doc_get(node->facts, "mounts"), fs->mount_point);
+	const char *type = facts_mount_type(node->facts, fs->mount_point) ?: "";
 
 	if (layout_lv_tags(layout, fs->name) ? *type && strcmp(type, "gfs2") :
 					       *type || (device && strcmp(device, own)))
 		layout_refuse(layout, "line %u: %s has another file system at %s", fs->line,
 			      node->name, fs->mount_point);
-	else if (!device && facts_have(node->facts, "filled", fs->mount_point))
+	else if (!device && set_has(node->facts->filled, fs->mount_point))
 		layout_refuse(layout, "line %u: %s on %s is no empty directory, and the mount "
 			      "would hide its files: move them away", fs->line, fs->mount_point,
 			      node->name);

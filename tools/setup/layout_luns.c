@@ -16,14 +16,15 @@ static void vg_find(struct layout *layout)
 	const struct plan *plan = layout->plan;
 
 	EACH_OF(node, layout, node) {
-		const json_t *vg = doc_get(node->facts, "vg");
-		const char *owner = strchr(doc_text(vg, "lock_args"), ':');
+		const struct surveyed_vg *vg = node->facts->vg;
+		const char *owner;
 
 		if (!vg)
 			continue;
+		owner = strchr(vg->lock_args, ':');
 		/* Another cluster can have the same names, but then no node is configured. */
 		if (!owner || strcmp(owner + 1, plan->cluster) ||
-		    (!layout->reference && !facts_have(vg, "tags", VG_TAG_TAKEN_DOWN))) {
+		    (!layout->reference && !set_has(vg->tags, VG_TAG_TAKEN_DOWN))) {
 			layout_refuse(layout, "%s sees a VG %s that is not this cluster's: choose "
 				      "another name with \"vg: NAME\"", node->name, plan->vg);
 			return;
@@ -33,7 +34,7 @@ static void vg_find(struct layout *layout)
 	}
 }
 
-static const char *ambiguity_cure(const struct layout *layout, const json_t *lun)
+static const char *ambiguity_cure(const struct layout *layout, const struct surveyed_lun *lun)
 {
 	const char *name = lun_common_name(layout->survey, layout->node_count, lun);
 
@@ -41,21 +42,21 @@ static const char *ambiguity_cure(const struct layout *layout, const json_t *lun
 		      "check the mapping of the LUNs";
 }
 
-static bool is_away(const json_t *device)
+static bool is_away(const struct surveyed_lun *device)
 {
-	return !device || doc_is(device, "content", "unreadable");
+	return !device || device->content == CONTENT_UNREADABLE;
 }
 
-static bool is_in_use(const json_t *device)
+static bool is_in_use(const struct surveyed_lun *device)
 {
-	return text_has_word("pv region", doc_text(device, "content"));
+	return device && (device->content == CONTENT_PV || device->content == CONTENT_REGION);
 }
 
 /* The plan has the first node's names. Another node stands in for a LUN that is away there. */
-static const json_t *lun_find(const struct layout *layout, const char *path)
+static const struct surveyed_lun *lun_find(const struct layout *layout, const char *path)
 {
 	EACH_OF(node, layout, node) {
-		const json_t *device = lun_named(node->facts, path);
+		const struct surveyed_lun *device = lun_named(node->facts, path);
 
 		if (node == layout->node ? !is_away(device) : is_in_use(device))
 			return device;
@@ -67,20 +68,20 @@ static const json_t *lun_find(const struct layout *layout, const char *path)
 static bool twins_find(struct layout *layout, struct layout_lun *lun)
 {
 	const char *path = lun->plan->path, *first = layout->node[0].name;
-	const json_t *own = lun->seen ?: lun_named(layout->node[0].facts, path);
+	const struct surveyed_lun *own = lun->seen ?: lun_named(layout->node[0].facts, path);
 	const char *before = layout->problems;
 
 	if (!own)
 		layout_refuse(layout, "line %u: %s is no disk on %s; cmirrorctl setup luns lists "
 			      "the blank ones", lun->plan->line, path, first);
-	else if (doc_is(own, "content", "path"))
+	else if (own->content == CONTENT_PATH)
 		layout_refuse(layout, "line %u: %s is only one path: use %s", lun->plan->line, path,
-			      doc_text(own, "detail"));
+			      own->detail);
 	if (layout->problems != before)
 		return false;
 	for (unsigned int i = 0; i < layout->node_count; i++) {
 		const struct layout_node *node = &layout->node[i];
-		const json_t *named = lun_named(node->facts, path);
+		const struct surveyed_lun *named = lun_named(node->facts, path);
 		unsigned int count;
 
 		lun->on[i] = lun_twin(node->facts, own, path, &count);
@@ -112,30 +113,40 @@ static bool is_own_region(const struct layout *layout, const struct layout_lun *
 
 		TEXT_EACH_WORD(path, setting_get(facts_file(node->facts, DLMD_DEFAULTS), "DEVICES"),
 			       TEXT_BLANKS)
-			if (node->is_configured && facts_have(lun->on[i], "names", path))
+			if (node->is_configured &&
+			    set_has(layout_lun_on(layout, lun, node)->names, path))
 				return true;
 	}
 	return false;
 }
 
 static const char *content_problem(const struct layout *layout, const struct layout_lun *lun,
-				   const json_t *device)
+				   const struct surveyed_lun *device)
 {
-	const char *content = doc_text(device, "content"), *detail = doc_text(device, "detail");
 	bool is_heartbeat = lun->plan->is_heartbeat;
 
-	if (!strcmp(content, "blank") || (!strcmp(content, "empty-pv") && !is_heartbeat))
+	switch (device->content) {
+	case CONTENT_BLANK:
 		return NULL;
-	if (!strcmp(content, "pv"))
-		return layout->vg && !is_heartbeat && !strcmp(detail, layout->plan->vg) ? NULL :
-		       text_printf("belongs to the VG %s", detail);
-	if (!strcmp(content, "region"))
-		return is_heartbeat && is_own_region(layout, lun) ? NULL :
-		       "holds a heartbeat region, which another cluster may be using";
-	if (text_has_word("read-only unreadable", content))
-		return text_printf("is %s", content);
-	return !strcmp(content, "used") ? "has partitions or is in use" :
-	       text_printf("holds data; if nothing needs it, run %s", lun_erase_command(device));
+	case CONTENT_PV:
+		if (layout->vg && !is_heartbeat && !strcmp(device->detail, layout->plan->vg))
+			return NULL;
+		return text_printf("belongs to the VG %s", device->detail);
+	case CONTENT_REGION:
+		if (is_heartbeat && is_own_region(layout, lun))
+			return NULL;
+		return "holds a heartbeat region, which another cluster may be using";
+	case CONTENT_READ_ONLY:
+	case CONTENT_UNREADABLE:
+		return text_printf("is %s", lun_content_word(device->content));
+	case CONTENT_USED:
+		return "has partitions or is in use";
+	default:
+		if (device->content == CONTENT_EMPTY_PV && !is_heartbeat)
+			return NULL;
+		return text_printf("holds data; if nothing needs it, run %s",
+				   lun_erase_command(device));
+	}
 }
 
 static void content_check(struct layout *layout, struct layout_lun *lun)
@@ -154,14 +165,14 @@ static void content_check(struct layout *layout, struct layout_lun *lun)
 		if (!lun->on[i])
 			continue;
 		problem = content_problem(layout, lun, lun->on[i]);
-		if (!lun->plan->is_heartbeat && doc_flag(lun->on[i], "is_filtered")) {
-			if (!doc_flag(node->facts, "has_devices_file")) {
+		if (!lun->plan->is_heartbeat && lun->on[i]->is_filtered) {
+			if (!node->facts->has_devices_file) {
 				layout_refuse(layout, "%s: a filter in lvm.conf rejects %s",
 					      node->name, path);
 				return;
 			}
 			/* Its LVM cannot tell the VG until the LUN is in the devices file. */
-			if (!lun->is_new && doc_is(lun->on[i], "content", "data"))
+			if (!lun->is_new && lun->on[i]->content == CONTENT_DATA)
 				continue;
 		}
 		if (!problem && lun->is_new == is_in_use(lun->on[i]))
@@ -173,9 +184,9 @@ static void content_check(struct layout *layout, struct layout_lun *lun)
 			return;
 		}
 	}
-	if (doc_number(lun->seen, "size_mib") < (lun->plan->is_heartbeat ? 1 : 2 * PV_RESERVE_MIB))
+	if (lun->seen->size_mib < (lun->plan->is_heartbeat ? 1 : 2 * PV_RESERVE_MIB))
 		layout_refuse(layout, "line %u: %s is too small", lun->plan->line, path);
-	if (lun->is_new && !doc_get(lun->seen, "wwid"))
+	if (lun->is_new && !*lun->seen->wwid)
 		layout_warn(layout, "%s has no WWID: make sure that it is the same disk on all "
 			    "nodes", path);
 }
@@ -192,7 +203,7 @@ static void regions_check(struct layout *layout, const struct array_member *arra
 		if (!lun->seen)
 			continue;
 		first = first ?: lun;
-		if (!doc_is(lun->seen, "detail", doc_text(first->seen, "detail")))
+		if (strcmp(lun->seen->detail, first->seen->detail) != 0)
 			layout_refuse(layout, "%s and %s are not regions of one set: to replace "
 				      "one, see cmirror-dlmd(8)", first->plan->path,
 				      lun->plan->path);
@@ -230,20 +241,18 @@ static void arrays_check(struct layout *layout, const struct array_member *array
 /* LVM would refuse the VG, but only after the cluster has been started. */
 static void sector_sizes_check(struct layout *layout)
 {
-	if (doc_flag(layout->node->facts, "mixes_sector_sizes"))
+	if (layout->node->facts->mixes_sector_sizes)
 		return;
 	EACH_OF(lun, layout, lun)
 		EACH_OF(other, layout, lun) {
-			uint64_t own = doc_number(lun->seen, "sector_bytes");
-			uint64_t others = doc_number(other->seen, "sector_bytes");
-
 			if (!lun->is_new || lun->plan->is_heartbeat || other->plan->is_heartbeat ||
-			    !other->seen || own == others)
+			    !other->seen || lun->seen->sector_bytes == other->seen->sector_bytes)
 				continue;
 			layout_refuse(layout, "%s has sectors of %" PRIu64 " bytes, and %s of "
 				      "%" PRIu64 ": make them equal on the arrays, or set "
 				      "allow_mixed_block_sizes = 1 in lvm.conf", lun->plan->path,
-				      own, other->plan->path, others);
+				      lun->seen->sector_bytes, other->plan->path,
+				      other->seen->sector_bytes);
 			return;
 		}
 }
@@ -265,9 +274,9 @@ static void space_check(struct layout *layout, const struct array_member *array)
 			first++;
 		if (first == lun)
 			domain_of[first - layout->lun] = count++;
-		domain_mib[domain_of[first - layout->lun]] += !lun->is_new ?
-			doc_number(lun->seen, "free_mib") :
-			doc_number(lun->seen, "size_mib") - PV_RESERVE_MIB;
+		if (lun->seen)
+			domain_mib[domain_of[first - layout->lun]] += lun->is_new ?
+				lun->seen->size_mib - PV_RESERVE_MIB : lun->seen->free_mib;
 		is_complete &= lun->seen != NULL;
 	}
 	if (count < legs && !layout->vg)
@@ -281,11 +290,11 @@ static void space_check(struct layout *layout, const struct array_member *array)
 /* Returns how many PVs of the VG no node can read. */
 static uint64_t missing_count(const struct layout *layout)
 {
-	uint64_t count = doc_number(layout->vg, "missing_pvs");
+	uint64_t count = layout->vg ? layout->vg->missing_pvs : 0;
 
 	EACH_OF(node, layout, node)
-		if (doc_get(node->facts, "vg"))
-			count = MIN(count, doc_number(doc_get(node->facts, "vg"), "missing_pvs"));
+		if (node->facts->vg)
+			count = MIN(count, node->facts->vg->missing_pvs);
 	return count;
 }
 
@@ -302,7 +311,7 @@ static bool away_take(struct layout *layout, const struct layout_lun *lun)
 		away += !lun_find(layout, other->path);
 	}
 	if (lun->plan->is_heartbeat ? !reference || 2 * away > planned ||
-	    !facts_have(reference->facts, "running", "cmirror-dlmd") : away > missing_count(layout))
+	    !reference->facts->runs[DAEMON_DLMD] : away > missing_count(layout))
 		return false;
 	layout_warn(layout, "%s is away: repeat this command when it is back", lun->plan->path);
 	return true;
@@ -311,14 +320,15 @@ static bool away_take(struct layout *layout, const struct layout_lun *lun)
 static void other_pvs_check(struct layout *layout)
 {
 	const struct layout_node *node = layout->reference ?: layout->node;
+	name_set *pvs = node->facts->vg ? node->facts->vg->pvs : NULL;
 	uint64_t away = 0;
 
-	DOC_EACH_MEMBER(name, doc_get(doc_get(node->facts, "vg"), "pvs")) {
+	DOC_EACH_MEMBER(name, pvs) {
 		bool is_planned = false;
 
 		EACH_OF(lun, layout, lun)
-			is_planned |= facts_have(lun->on[node - layout->node], "names",
-						 doc_string(name));
+			is_planned |= set_has(layout_lun_on(layout, lun, node)->names,
+					      doc_string(name));
 		if (!is_planned)
 			layout_differ(layout, "the VG has the PV %s, which the plan lacks: add it, "
 				      "or remove it with pvmove and vgreduce", doc_string(name));
@@ -336,7 +346,7 @@ void layout_luns_find(struct layout *layout)
 	const char *before;
 
 	EACH_OF(node, layout, node)
-		if (!doc_get(node->facts, "luns"))
+		if (node->facts->lvm_error)
 			return;
 	vg_find(layout);
 	before = layout->problems;
@@ -346,7 +356,7 @@ void layout_luns_find(struct layout *layout)
 		*lun = (struct layout_lun){ planned, .seen = lun_find(layout, planned->path) };
 		if ((lun->seen || !away_take(layout, lun)) && twins_find(layout, lun))
 			content_check(layout, lun);
-		array[layout->lun_count++].ids = doc_text(lun->seen, "ids");
+		array[layout->lun_count++].ids = lun->seen ? lun->seen->ids : "";
 	}
 	layout_mount_points_check(layout);
 	if (layout->problems != before)

@@ -27,7 +27,7 @@ static void leaver_add(struct layout *layout, const struct corosync_node *listed
 {
 	struct layout_leaver leaver = {
 		.name = leaver_name(layout, listed), .id = listed->id,
-		.is_running = facts_have_node(layout->reference->facts, "members", listed->id) &&
+		.is_running = set_has_node(layout->reference->facts->members, listed->id) &&
 			      layout->reference->is_member };
 
 	if (layout->plan->fencing == FENCING_PACEMAKER || layout->leaver_count == PLAN_NODES_MAX) {
@@ -36,7 +36,7 @@ static void leaver_add(struct layout *layout, const struct corosync_node *listed
 		return;
 	}
 	EACH_OF(node, layout, node) {
-		if (leaver.is_running || !facts_have_node(node->facts, "lock_holders", leaver.id))
+		if (leaver.is_running || !set_has_node(node->facts->lock_holders, leaver.id))
 			continue;
 		layout_refuse(layout, "%s has failed, and is not fenced yet: if it is switched "
 			      "off, run cmirrorctl force-quorum on %s", leaver.name, node->name);
@@ -55,7 +55,7 @@ static void node_compare(struct layout *layout, struct layout_node *node,
 	if (node->plan->link && strcmp(node->plan->link, listed->link) != 0)
 		layout_refuse(layout, "%s has %s second link in the cluster: to change that, "
 			      REBUILD, node->name, *listed->link ? "another" : "no");
-	if (!facts_have(node->facts, "addresses", listed->address))
+	if (!set_has(node->facts->addresses, listed->address))
 		return;
 	if (node->plan->address && !text_equal(node->address, listed->address))
 		layout_refuse(layout, "%s has the address %s in the cluster: to change that, "
@@ -116,7 +116,7 @@ static bool has_quorum(const struct corosync_conf *conf, size_t running, bool is
 /* The nodes that leave stop first, and the new ones start last. The others must keep quorum. */
 static void votes_check(struct layout *layout, const struct corosync_conf *old)
 {
-	size_t running = json_object_size(doc_get(layout->reference->facts, "members"));
+	size_t running = json_object_size(layout->reference->facts->members);
 	const struct corosync_conf *conf = &layout->corosync;
 	size_t staying = running;
 

@@ -9,25 +9,27 @@
 
 unsigned int layout_command_timeout_s(const struct layout *layout)
 {
-	uint64_t longest_s = 0;
+	unsigned int longest_s = 0;
 
 	EACH_OF(planned, layout->plan, lun) {
-		const json_t *own = lun_named(layout->node[0].facts, planned->path);
+		const struct surveyed_lun *own = lun_named(layout->node[0].facts, planned->path);
 		unsigned int count;
 
 		if (!own)
 			continue;
 		EACH_OF(node, layout, node) {
-			const json_t *twin = lun_twin(node->facts, own, planned->path, &count);
+			const struct surveyed_lun *twin =
+				lun_twin(node->facts, own, planned->path, &count);
 
-			longest_s = MAX(longest_s, doc_number(twin, "command_timeout"));
+			if (twin)
+				longest_s = MAX(longest_s, twin->command_timeout_s);
 		}
 	}
-	return (unsigned int)longest_s;
+	return longest_s;
 }
 
 static bool is_planned(const struct layout *layout, const struct layout_node *node,
-		       const json_t *device)
+		       const struct surveyed_lun *device)
 {
 	EACH_OF(lun, layout, lun)
 		if (lun->on[node - layout->node] == device)
@@ -35,11 +37,11 @@ static bool is_planned(const struct layout *layout, const struct layout_node *no
 	return false;
 }
 
-static bool has_others_data(const struct layout *layout, const json_t *device)
+static bool has_others_data(const struct layout *layout, const struct surveyed_lun *device)
 {
-	if (doc_is(device, "content", "pv"))
-		return !doc_is(device, "detail", layout->plan->vg);
-	return !text_has_word("blank empty-pv", doc_text(device, "content"));
+	if (device->content == CONTENT_PV)
+		return strcmp(device->detail, layout->plan->vg) != 0;
+	return device->content != CONTENT_BLANK && device->content != CONTENT_EMPTY_PV;
 }
 
 /* A first no_path_timeout also shortens the queueing of other applications' LUNs. */
@@ -52,10 +54,10 @@ void layout_queueing_check(struct layout *layout)
 
 		if (timeout && strcmp(timeout, "0") != 0)
 			continue;
-		DOC_EACH(device, doc_get(node->facts, "luns"))
-			if (doc_flag(device, "obeys_no_path_timeout") &&
+		EACH_OF(device, node->facts, lun)
+			if (device->obeys_no_path_timeout &&
 			    !is_planned(layout, node, device) && has_others_data(layout, device))
-				text_join(&names, ", ", doc_text(device, "device"));
+				text_join(&names, ", ", device->device);
 		if (names)
 			layout_warn(layout, "%s: I/O to %s will fail after %u s without a path, "
 				    "because LVM scans there; to prevent that, set global_filter "

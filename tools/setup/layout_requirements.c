@@ -13,7 +13,7 @@ static void program_need(struct layout *layout, const char *program, const char 
 	const char *names = NULL;
 
 	EACH_OF(node, layout, node)
-		if (!facts_have(node->facts, "programs", program))
+		if (!facts_program(node->facts, program))
 			text_join(&names, ", ", node->name);
 	if (names)
 		layout_refuse(layout, "%s: %s is missing: install the package %s", names, program,
@@ -34,7 +34,7 @@ static void clients_check(struct layout *layout)
 	EACH_OF(node, layout, node) {
 		if (!layout_node_wants_module(node))
 			text_join(&declining, ", ", node->name);
-		else if (!doc_flag(node->facts, "has_module"))
+		else if (!node->facts->has_module)
 			text_join(&lacking, ", ", node->name);
 	}
 	if (lacking)
@@ -80,19 +80,19 @@ static void node_check(struct layout *layout, const struct layout_node *node)
 {
 	const char *lvm_conf = facts_file(node->facts, LVM_CONF);
 
-	if (!doc_flag(node->facts, "is_root"))
+	if (!node->facts->is_root)
 		layout_refuse(layout, "%s: run this command as root", node->name);
-	else if (doc_get(node->facts, "lvm_error"))
+	else if (node->facts->lvm_error)
 		layout_refuse(layout, "%s: LVM does not work: %s", node->name,
-			      doc_text(node->facts, "lvm_error"));
-	else if (!doc_flag(node->facts, "uses_lvmlockd") &&
+			      node->facts->lvm_error);
+	else if (!node->facts->uses_lvmlockd &&
 		 text_equal(setting_get(lvm_conf, "use_lvmlockd"), "1"))
 		layout_refuse(layout, "%s: another file in /etc/lvm overrides use_lvmlockd = 1 of "
 			      "lvm.conf: remove that setting", node->name);
-	if (!doc_flag(node->facts, "has_systemd"))
+	if (!node->facts->has_systemd)
 		layout_refuse(layout, "%s: setup needs systemd", node->name);
 	/* A node that joins must restart its cluster software, which a started VG prevents. */
-	DOC_EACH_MEMBER(lockspace, doc_get(node->facts, "lockspaces"))
+	DOC_EACH_MEMBER(lockspace, node->facts->lockspaces)
 		if (!node->is_member && text_starts(doc_string(lockspace), "lvm_") &&
 		    strcmp(doc_string(lockspace), "lvm_global"))
 			layout_refuse(layout, "%s uses the shared VG %s outside of the cluster %s: "
@@ -100,14 +100,13 @@ static void node_check(struct layout *layout, const struct layout_node *node)
 				      doc_string(lockspace) + 4, layout->plan->cluster);
 }
 
-static enum plan_fencing fencing_of(const json_t *facts)
+static enum plan_fencing fencing_of(const struct surveyed_node *facts)
 {
-	if (facts_have(facts, "running", "cmirror-dlmd") ||
-	    doc_is(doc_get(doc_get(facts, "units"), "cmirror-dlmd"), "state", "enabled"))
+	if (facts->runs[DAEMON_DLMD] || facts->unit[UNIT_DLMD] == UNIT_ENABLED)
 		return FENCING_HEARTBEAT;
 	if (fence_devices_are_named(facts_file(facts, DLM_CONF)))
-		return facts_have(facts, "running", "dlm_controld") ? FENCING_AGENT : FENCING_UNSET;
-	return facts_have(facts, "running", "pacemakerd") ? FENCING_PACEMAKER : FENCING_UNSET;
+		return facts->runs[DAEMON_DLM_CONTROLD] ? FENCING_AGENT : FENCING_UNSET;
+	return facts->has_pacemaker ? FENCING_PACEMAKER : FENCING_UNSET;
 }
 
 static void fencing_compare(struct layout *layout, const struct layout_node *node)
@@ -119,7 +118,7 @@ static void fencing_compare(struct layout *layout, const struct layout_node *nod
 	enum plan_fencing wanted = layout->plan->fencing, running = fencing_of(node->facts);
 
 	if (wanted == FENCING_PACEMAKER &&
-	    (!node->is_member || !facts_have(node->facts, "running", "pacemakerd")))
+	    (!node->is_member || !node->facts->has_pacemaker))
 		layout_refuse(layout, "%s does not run Pacemaker in the cluster %s: add and start "
 			      "it with pcs or crm, and repeat this command", node->name,
 			      layout->plan->cluster);
@@ -127,7 +126,7 @@ static void fencing_compare(struct layout *layout, const struct layout_node *nod
 		layout_refuse(layout, "%s runs with another kind of fencing, which setup cannot "
 			      "change: the plan needs \"%s\"", node->name, lines[running]);
 	else if (node->is_member && !running && wanted != FENCING_PACEMAKER &&
-		 facts_have(node->facts, "running", "dlm_controld"))
+		 node->facts->runs[DAEMON_DLM_CONTROLD])
 		layout_refuse(layout, "%s runs dlm_controld without a fence device: stop corosync "
 			      "on all nodes, and repeat this command", node->name);
 }
@@ -135,7 +134,7 @@ static void fencing_compare(struct layout *layout, const struct layout_node *nod
 bool layout_has_lock_resources(const struct layout *layout)
 {
 	EACH_OF(node, layout, node)
-		if (doc_flag(node->facts, "pacemaker_owns_locks"))
+		if (node->facts->pacemaker_owns_locks)
 			return layout->plan->fencing == FENCING_PACEMAKER;
 	return false;
 }
@@ -143,7 +142,7 @@ bool layout_has_lock_resources(const struct layout *layout)
 static void lock_resources_check(struct layout *layout)
 {
 	EACH_OF(node, layout, node)
-		if (!facts_have(node->facts, "running", "lvmlockd"))
+		if (!node->facts->runs[DAEMON_LVMLOCKD])
 			layout_refuse(layout, "%s: Pacemaker has not started lvmlockd: end the "
 				      "node's standby, or add that resource", node->name);
 }
@@ -157,8 +156,7 @@ static void pacemaker_boot_check(struct layout *layout)
 	const char *names = NULL;
 
 	EACH_OF(node, layout, node)
-		if (doc_is(doc_get(doc_get(node->facts, "units"), "pacemaker"), "state",
-			   "disabled"))
+		if (node->facts->unit[UNIT_PACEMAKER] == UNIT_DISABLED)
 			text_join(&names, ", ", node->name);
 	if (names)
 		layout_warn(layout, "%s: after a boot, the DLM would run without Pacemaker, and "
@@ -170,19 +168,17 @@ static void heartbeat_check(struct layout *layout)
 	const char *with_softdog = NULL, *running = NULL;
 
 	EACH_OF(node, layout, node) {
-		const json_t *watchdog = doc_get(node->facts, "watchdog");
-
-		if (!watchdog)
+		if (!*node->facts->watchdog_device)
 			layout_refuse(layout, "%s has no %s, which heartbeat needs: load its "
 				      "driver with modprobe; see cmirror-dlmd(8)", node->name,
 				      layout->plan->watchdog ?: "watchdog");
-		if (layout->plan->watchdog && facts_have(node->facts, "running", "cmirror-dlmd") &&
+		if (layout->plan->watchdog && node->facts->runs[DAEMON_DLMD] &&
 		    !text_has_word(setting_get(facts_file(node->facts, DLMD_DEFAULTS), "OPTIONS"),
 				   layout->plan->watchdog))
 			layout_differ(layout, "%s runs with another watchdog than %s: change "
 				      "OPTIONS in " DLMD_DEFAULTS ", and reboot it", node->name,
 				      layout->plan->watchdog);
-		if (doc_is(watchdog, "module", "softdog"))
+		if (!strcmp(node->facts->watchdog_module, "softdog"))
 			text_join(&with_softdog, ", ", node->name);
 	}
 	if (with_softdog)

@@ -8,52 +8,54 @@
 #include "lib/store/blank.h"
 #include "tools/common/ctl_screen.h"
 
-const json_t *lun_named(const json_t *facts, const char *path)
+const struct surveyed_lun *lun_named(const struct surveyed_node *facts, const char *path)
 {
-	DOC_EACH(lun, doc_get(facts, "luns"))
-		if (facts_have(lun, "names", path))
+	EACH_OF(lun, facts, lun)
+		if (set_has(lun->names, path))
 			return lun;
 	return NULL;
 }
 
-const json_t *lun_twin(const json_t *facts, const json_t *lun, const char *path,
-		       unsigned int *count)
+const struct surveyed_lun *lun_twin(const struct surveyed_node *facts,
+				    const struct surveyed_lun *lun, const char *path,
+				    unsigned int *count)
 {
-	const json_t *twin = NULL;
+	const struct surveyed_lun *twin = NULL;
 
 	*count = 0;
-	DOC_EACH(each, doc_get(facts, "luns")) {
-		if (!doc_is(each, "wwid", doc_text(lun, "wwid")) ||
-		    doc_is(each, "content", "path") ||
-		    doc_number(each, "size_mib") != doc_number(lun, "size_mib") ||
-		    (!doc_get(lun, "wwid") && !facts_have(each, "names", path)))
+	EACH_OF(each, facts, lun) {
+		if (strcmp(each->wwid, lun->wwid) != 0 ||
+		    each->content == CONTENT_PATH ||
+		    each->size_mib != lun->size_mib ||
+		    (!*lun->wwid && !set_has(each->names, path)))
 			continue;
 		/* A map of the whole LUN hides the device below it. */
-		if (!twin || doc_is(twin, "content", "used"))
+		if (!twin || twin->content == CONTENT_USED)
 			twin = each;
-		*count += !doc_is(each, "content", "used");
+		*count += each->content != CONTENT_USED;
 	}
 	return twin;
 }
 
-static bool is_common(const struct survey *survey, size_t node_count, const json_t *lun,
-		      const char *name)
+static bool is_common(const struct survey *survey, size_t node_count,
+		      const struct surveyed_lun *lun, const char *name)
 {
 	for (size_t i = 0; i < node_count; i++) {
 		unsigned int count;
-		const json_t *twin = lun_twin(survey->node[i], lun, name, &count);
+		const struct surveyed_lun *twin = lun_twin(&survey->node[i], lun, name, &count);
 
-		if (!twin || !facts_have(twin, "names", name))
+		if (!twin || !set_has(twin->names, name))
 			return false;
 	}
 	return true;
 }
 
-const char *lun_common_name(const struct survey *survey, size_t node_count, const json_t *lun)
+const char *lun_common_name(const struct survey *survey, size_t node_count,
+			    const struct surveyed_lun *lun)
 {
-	if (is_common(survey, node_count, lun, doc_text(lun, "device")))
-		return doc_text(lun, "device");
-	DOC_EACH_MEMBER(name, doc_get(lun, "names"))
+	if (is_common(survey, node_count, lun, lun->device))
+		return lun->device;
+	DOC_EACH_MEMBER(name, lun->names)
 		if (text_starts(doc_string(name), "/dev/disk/") &&
 		    is_common(survey, node_count, lun, doc_string(name)))
 			return doc_string(name);
@@ -61,10 +63,10 @@ const char *lun_common_name(const struct survey *survey, size_t node_count, cons
 }
 
 /* The end comes first, so that an interruption leaves the LUN recognizable. */
-const char *lun_erase_command(const json_t *lun)
+const char *lun_erase_command(const struct surveyed_lun *lun)
 {
-	const char *device = text_quote(doc_text(lun, "device"));
-	uint64_t size_mib = doc_number(lun, "size_mib"), end_mib = BLANK_END_BYTES >> 20;
+	const char *device = text_quote(lun->device);
+	uint64_t size_mib = lun->size_mib, end_mib = BLANK_END_BYTES >> 20;
 
 	if (size_mib <= 2 * end_mib)
 		return text_printf("blkdiscard -z %s", device);
@@ -72,14 +74,14 @@ const char *lun_erase_command(const json_t *lun)
 			   size_mib - end_mib, device, end_mib, device);
 }
 
-static bool is_blank_everywhere(const struct survey *survey, size_t node_count, const json_t *lun,
-				const char *path)
+static bool is_blank_everywhere(const struct survey *survey, size_t node_count,
+				const struct surveyed_lun *lun, const char *path)
 {
 	for (size_t i = 0; i < node_count; i++) {
 		unsigned int count;
+		const struct surveyed_lun *twin = lun_twin(&survey->node[i], lun, path, &count);
 
-		if (!doc_is(lun_twin(survey->node[i], lun, path, &count), "content", "blank") ||
-		    count != 1)
+		if (!twin || twin->content != CONTENT_BLANK || count != 1)
 			return false;
 	}
 	return true;
@@ -87,20 +89,20 @@ static bool is_blank_everywhere(const struct survey *survey, size_t node_count, 
 
 size_t luns_blank(const struct survey *survey, size_t node_count, struct blank_lun **found)
 {
-	const json_t *luns = doc_get(survey->node[0], "luns");
-	struct array_member *member = text_alloc(json_array_size(luns) * sizeof(*member));
-	struct blank_lun *blank = text_alloc(json_array_size(luns) * sizeof(*blank));
+	const struct surveyed_node *first_node = &survey->node[0];
+	struct array_member *member = text_alloc(first_node->lun_count * sizeof(*member));
+	struct blank_lun *blank = text_alloc(first_node->lun_count * sizeof(*blank));
 	size_t count = 0, sorted = 0;
 
-	DOC_EACH(lun, luns) {
+	EACH_OF(lun, first_node, lun) {
 		const char *path = lun_common_name(survey, node_count, lun);
 
-		if (!path || !doc_is(lun, "content", "blank") ||
+		if (!path || lun->content != CONTENT_BLANK ||
 		    !is_blank_everywhere(survey, node_count, lun, path))
 			continue;
-		member[count].ids = doc_text(lun, "ids");
+		member[count].ids = lun->ids;
 		blank[count++] = (struct blank_lun){ text_printf("%s", path), "",
-			doc_number(lun, "size_mib"), doc_get(lun, "wwid") };
+			lun->size_mib, *lun->wwid };
 	}
 	arrays_group(member, count);
 	*found = text_alloc(count * sizeof(**found));

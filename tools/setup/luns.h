@@ -5,19 +5,21 @@
 
 #include "tools/setup/survey.h"
 
-/* A LUN is an element of facts_luns(). These return NULL if the node has none. */
-const json_t *lun_named(const json_t *facts, const char *path);
+/* These return NULL if the node has none. */
+const struct surveyed_lun *lun_named(const struct surveyed_node *facts, const char *path);
 /*
  * The device of @facts for another node's @lun: by its WWID, or else by @path and its size.
  * *@count is above 1 if the node has several paths to it, but no multipath map.
  */
-const json_t *lun_twin(const json_t *facts, const json_t *lun, const char *path,
-		       unsigned int *count);
+const struct surveyed_lun *lun_twin(const struct surveyed_node *facts,
+				    const struct surveyed_lun *lun, const char *path,
+				    unsigned int *count);
 /* A name that means @lun on all nodes, or NULL. */
-const char *lun_common_name(const struct survey *survey, size_t node_count, const json_t *lun);
+const char *lun_common_name(const struct survey *survey, size_t node_count,
+			    const struct surveyed_lun *lun);
 
 /* The command that makes @lun blank. It writes only both ends, so a thin array allocates little. */
-const char *lun_erase_command(const json_t *lun);
+const char *lun_erase_command(const struct surveyed_lun *lun);
 
 struct blank_lun {
 	const char *path, *array;	/* the latter is "" if the LUN names none */

@@ -220,8 +220,7 @@ static const char *take_down_obstacle(bool erases)
 	if (leaver_names())
 		return text_printf("the plan lacks %s: add it, or remove it first with cmirrorctl "
 				   "setup\n", leaver_names());
-	if (layout.vg && !hosts_with_vg(&layout) &&
-	    !facts_have(layout.vg, "tags", VG_TAG_TAKEN_DOWN))
+	if (layout.vg && !hosts_with_vg(&layout) && !layout_vg_is_taken_down(&layout))
 		return "no node has started the VG: run cmirrorctl setup first\n";
 	EACH_OF(lun, &layout, lun)
 		if (!lun->on[0] && (erases || lun->plan->is_heartbeat))
@@ -290,9 +289,9 @@ bool setup_list_luns(char *const *names)
 	}
 	problems = survey_take(&plan, &survey);
 	EACH_OF(node, &plan, node)
-		if (doc_get(survey.node[node - plan.node], "lvm_error"))
+		if (survey.node[node - plan.node].lvm_error)
 			text_add(&problems, "%s: LVM does not work: %s\n", node->name,
-				 doc_text(survey.node[node - plan.node], "lvm_error"));
+				 survey.node[node - plan.node].lvm_error);
 	if (!problems) {
 		count = luns_blank(&survey, plan.node_count, &luns);
 		printf("%s", luns_table(luns, count));

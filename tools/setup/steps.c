@@ -30,7 +30,7 @@ host_set hosts_with_vg(const struct layout *layout)
 	host_set hosts = 0;
 
 	EACH_OF(node, layout, node)
-		if (node->is_member && facts_have(node->facts, "lockspaces", lockspace))
+		if (node->is_member && set_has(node->facts->lockspaces, lockspace))
 			hosts |= host_of(layout, node);
 	return hosts;
 }
@@ -84,8 +84,7 @@ const char *step_install_command(const char *path, const char *filter, bool is_s
 
 static bool runs_daemons(const struct layout_node *node)
 {
-	return facts_have(node->facts, "running", "cmirrord") ||
-	       doc_flag(doc_get(doc_get(node->facts, "units"), "clvmd"), "is_active");
+	return node->facts->runs[DAEMON_CMIRRORD] || node->facts->is_active[UNIT_CLVMD];
 }
 
 /* Only the notifier reads the mail addresses, and it notices a change itself. */

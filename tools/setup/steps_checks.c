@@ -31,7 +31,7 @@ static void ports_check(struct steps *steps)
 
 		port_check(steps, others, node->name, node->address, DLM_PORT);
 		if (layout->plan->fencing == FENCING_HEARTBEAT &&
-		    !facts_have(node->facts, "running", "cmirror-dlmd"))
+		    !node->facts->runs[DAEMON_DLMD])
 			port_check(steps, others, node->name, node->address, O2CB_PORT);
 	}
 	if (layout->quorum_address)
@@ -86,7 +86,7 @@ static void modules_check(struct steps *steps)
 	host_set unloaded = 0;
 
 	EACH_OF(node, layout, node)
-		if (layout_node_wants_module(node) && !doc_flag(node->facts, "has_loaded_module"))
+		if (layout_node_wants_module(node) && !node->facts->has_loaded_module)
 			unloaded |= host_of(layout, node);
 	step_add(steps, (struct step){
 		.hosts = unloaded, .text = "load the kernel module",

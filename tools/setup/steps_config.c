@@ -13,7 +13,7 @@ const char *steps_nvme_subsystems(const struct layout *layout, const struct layo
 	const char *names = "";
 
 	EACH_OF(lun, layout, lun) {
-		const char *ids = doc_text(lun->on[node - layout->node], "ids");
+		const char *ids = layout_lun_on(layout, lun, node)->ids;
 
 		/* A PCIe controller has no address on a fabric. */
 		if (!strstr(ids, "address:"))
@@ -41,9 +41,8 @@ static const char *dlm_conf_of(const struct layout *layout, const struct layout_
 {
 	const char *text = facts_file(node->facts, DLM_CONF);
 	const char *devices = text_printf("device " FENCE_DEVICE " %s " FENCE_AGENT_KEY "%s%s%s\n",
-					  doc_text(node->facts, "fence_helper"),
-					  doc_text(doc_get(node->facts, "programs"),
-						   layout->plan->agent),
+					  node->facts->fence_helper,
+					  facts_program(node->facts, layout->plan->agent),
 					  *layout->agent_args ? " " : "", layout->agent_args);
 
 	EACH_OF(each, layout, node)
@@ -60,9 +59,9 @@ static const char *lvm_conf_of(const struct layout_node *node)
 {
 	const char *text = facts_file(node->facts, LVM_CONF);
 
-	if (!doc_flag(node->facts, "uses_lvmlockd"))
+	if (!node->facts->uses_lvmlockd)
 		text = setting_put_lvm(text, "global", "use_lvmlockd = 1");
-	if (!doc_flag(node->facts, "extends_snapshots"))
+	if (!node->facts->extends_snapshots)
 		text = setting_put_lvm(text, "activation", "snapshot_autoextend_threshold = 70");
 	return text;
 }
@@ -123,7 +122,7 @@ static const char *multipath_conf_of(const struct layout *layout, const struct l
 	EACH_OF(lun, layout, lun) {
 		if (lun->plan->is_heartbeat)
 			continue;
-		DOC_EACH_MEMBER(wwid, doc_get(lun->on[node - layout->node], "multipaths"))
+		DOC_EACH_MEMBER(wwid, layout_lun_on(layout, lun, node)->multipaths)
 			text_add(&maps, "\tmultipath {\n\t\twwid \"%s\"\n"
 				 "\t\tno_path_retry queue\n\t}\n", doc_string(wwid));
 	}
@@ -135,15 +134,15 @@ static const char *dlmd_defaults_of(const struct layout *layout, const struct la
 	const char *text = facts_file(node->facts, DLMD_DEFAULTS), *devices = NULL;
 
 	/* A running daemon has what it needs, and perhaps regions that are not in the plan. */
-	if (node->is_member && facts_have(node->facts, "running", "cmirror-dlmd"))
+	if (node->is_member && node->facts->runs[DAEMON_DLMD])
 		return text;
 	EACH_OF(lun, layout, lun)
 		if (lun->plan->is_heartbeat)
 			text_join(&devices, " ", !lun->seen ? lun->plan->path :
-				  doc_text(lun->on[node - layout->node] ?: lun->seen, "device"));
+				  (lun->on[node - layout->node] ?: lun->seen)->device);
 	text = setting_put(text, text_printf("DEVICES=\"%s\"", devices));
 	return setting_put(text, text_printf("OPTIONS=\"--watchdog %s\"",
-					     doc_text(doc_get(node->facts, "watchdog"), "device")));
+					     node->facts->watchdog_device));
 }
 
 static void heartbeat_add(struct steps *steps)
@@ -164,7 +163,7 @@ static void heartbeat_add(struct steps *steps)
 	EACH_OF(node, layout, node)
 		step_add_file(steps, node, DLMD_DEFAULTS, dlmd_defaults_of(layout, node));
 	EACH_OF(node, layout, node) {
-		const char *module = doc_text(doc_get(node->facts, "watchdog"), "module");
+		const char *module = node->facts->watchdog_module;
 
 		if (*module)
 			step_add_file(steps, node, WATCHDOG_LOAD, text_printf("%s\n", module));

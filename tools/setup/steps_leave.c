@@ -114,7 +114,7 @@ struct steps steps_of_take_down(const struct layout *layout, bool erases)
 	EACH_OF(node, layout, node)
 		hosts |= node->is_configured ? host_of(layout, node) : 0;
 	volumes_stop(&steps, hosts);
-	if (!facts_have(layout->vg, "tags", VG_TAG_TAKEN_DOWN))
+	if (!layout_vg_is_taken_down(layout))
 		step_add_command(&steps, last, text_printf("vgchange --addtag " VG_TAG_TAKEN_DOWN
 							   " %s", vg));
 	if (erases) {

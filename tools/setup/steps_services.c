@@ -9,19 +9,24 @@
 
 #include "tools/setup/steps.h"
 
-static const json_t *unit_of(const struct layout_node *node, const char *name)
+static enum unit_id unit_named(const char *name)
 {
-	return doc_get(doc_get(node->facts, "units"), name);
+	enum unit_id unit = 0;
+
+	while (unit < UNIT_COUNT && strcmp(unit_name(unit), name) != 0)
+		unit++;
+	CM_ASSERT(unit < UNIT_COUNT);
+	return unit;
 }
 
-/* The nodes on which the unit file of @name is in @state, or with @is false in another. */
-static host_set hosts_with(const struct layout *layout, const char *name, const char *state,
+/* The nodes on which the file of @unit is in @state, or with @is false in another. */
+static host_set hosts_with(const struct layout *layout, enum unit_id unit, enum unit_state state,
 			   bool is)
 {
 	host_set hosts = 0;
 
 	EACH_OF(node, layout, node)
-		if (doc_is(unit_of(node, name), "state", state) == is)
+		if ((node->facts->unit[unit] == state) == is)
 			hosts |= host_of(layout, node);
 	return hosts;
 }
@@ -45,12 +50,14 @@ void steps_add_stops(struct steps *steps)
 
 	systemctl_add(steps, joining, "stop", "corosync dlm lvmlocks clvmd csnapd cmirrord");
 	if (has_heartbeat) {
-		systemctl_add(steps, hosts_with(layout, "dlm", "masked", false), "mask", "dlm");
+		systemctl_add(steps, hosts_with(layout, UNIT_DLM, UNIT_MASKED, false), "mask",
+			      "dlm");
 		return;
 	}
-	systemctl_add(steps, joining & hosts_with(layout, "cmirror-dlmd", "enabled", true),
+	systemctl_add(steps, joining & hosts_with(layout, UNIT_DLMD, UNIT_ENABLED, true),
 		      "disable --now", "cmirror-dlmd");
-	systemctl_add(steps, joining & hosts_with(layout, "dlm", "masked", true), "unmask", "dlm");
+	systemctl_add(steps, joining & hosts_with(layout, UNIT_DLM, UNIT_MASKED, true), "unmask",
+		      "dlm");
 }
 
 /* Returns where they start. */
@@ -61,9 +68,9 @@ static host_set units_start(struct steps *steps, const char *units)
 
 	EACH_OF(node, layout, node) {
 		TEXT_EACH_WORD(name, units, " ") {
-			if (!doc_is(unit_of(node, name), "state", "enabled"))
+			if (node->facts->unit[unit_named(name)] != UNIT_ENABLED)
 				disabled |= host_of(layout, node);
-			if (!node->is_member || !doc_flag(unit_of(node, name), "is_active"))
+			if (!node->is_member || !node->facts->is_active[unit_named(name)])
 				stopped |= host_of(layout, node);
 		}
 	}
@@ -79,10 +86,10 @@ static bool is_outdated(const struct layout *layout, const struct layout_node *n
 
 	corosync_conf_read(steps_corosync_conf(layout, node), &conf);
 	EACH_OF(listed, &conf, node)
-		if (!facts_have_node(node->facts, "listed", listed->id))
+		if (!set_has_node(node->facts->listed, listed->id))
 			return true;
-	return json_object_size(doc_get(node->facts, "listed")) != conf.node_count ||
-	       doc_flag(node->facts, "is_two_node") != conf.has_two_node;
+	return json_object_size(node->facts->listed) != conf.node_count ||
+	       node->facts->is_two_node != conf.has_two_node;
 }
 
 static void members_reload(struct steps *steps)
@@ -95,7 +102,7 @@ static void members_reload(struct steps *steps)
 			continue;
 		if (is_outdated(layout, node))
 			outdated |= host_of(layout, node);
-		if (facts_have(node->facts, "running", "cmirror-dlmd"))
+		if (node->facts->runs[DAEMON_DLMD])
 			with_heartbeat |= host_of(layout, node);
 	}
 	systemctl_add(steps, outdated ? with_heartbeat : 0, "reload", "cmirror-dlmd");
@@ -114,8 +121,8 @@ static void quorum_device_start(struct steps *steps)
 		struct corosync_conf conf;
 
 		corosync_conf_read(steps_corosync_conf(layout, node), &conf);
-		if (node->is_member && doc_flag(unit_of(node, "corosync-qdevice"), "is_active") &&
-		    doc_number(node->facts, "tie_breaker") != conf.tie_breaker)
+		if (node->is_member && node->facts->is_active[UNIT_QDEVICE] &&
+		    node->facts->tie_breaker != conf.tie_breaker)
 			restarted |= host_of(layout, node);
 	}
 	systemctl_add(steps, restarted, "stop", "corosync-qdevice");
@@ -135,7 +142,7 @@ static void corosync_start(struct steps *steps)
 	members_reload(steps);
 	alone = units_start(steps, "corosync");
 	EACH_OF(node, layout, node)
-		if (json_object_size(doc_get(node->facts, "members")) != layout->node_count ||
+		if (json_object_size(node->facts->members) != layout->node_count ||
 		    layout->leaver_count)
 			alone |= host_of(layout, node);
 	step_add(steps, (struct step){
@@ -160,7 +167,7 @@ static void daemons_restart(struct steps *steps)
 			changed |= step->hosts;
 	EACH_OF(node, layout, node)
 		if (node->is_member && (changed & host_of(layout, node) ||
-					doc_flag(node->facts, "needs_restart")))
+					node->facts->needs_restart))
 			step_add(steps, (struct step){
 				.hosts = host_of(layout, node),
 				.text = text_printf("restart cmirrord, csnapd and clvmd on %s, "
@@ -177,14 +184,14 @@ static void late_storage_enable(struct steps *steps)
 
 	EACH_OF(node, layout, node) {
 		EACH_OF(lun, layout, lun)
-			if (strstr(doc_text(lun->on[node - layout->node], "ids"), "iscsi:"))
+			if (strstr(layout_lun_on(layout, lun, node)->ids, "iscsi:"))
 				with_iscsi |= host_of(layout, node);
 		if (*steps_nvme_subsystems(layout, node))
 			with_nvme |= host_of(layout, node);
 	}
-	systemctl_add(steps, with_iscsi & hosts_with(layout, "cmirror-iscsi", "enabled", false),
+	systemctl_add(steps, with_iscsi & hosts_with(layout, UNIT_ISCSI, UNIT_ENABLED, false),
 		      "enable", "cmirror-iscsi");
-	systemctl_add(steps, with_nvme & hosts_with(layout, "cmirror-nvme", "enabled", false),
+	systemctl_add(steps, with_nvme & hosts_with(layout, UNIT_NVME, UNIT_ENABLED, false),
 		      "enable --now", "cmirror-nvme");
 }
 

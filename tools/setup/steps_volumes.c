@@ -17,7 +17,7 @@
 
 static const char *device_of(const struct layout_lun *lun)
 {
-	return text_quote(doc_text(lun->on[0], "device"));
+	return text_quote(lun->on[0] ? lun->on[0]->device : "");
 }
 
 /* NULL if there is none. */
@@ -57,24 +57,29 @@ static void vg_add(struct steps *steps)
 		first_runs(steps, "vgcreate --shared %s %s", vg, devices);
 	EACH_OF(node, layout, node)
 		EACH_OF(lun, layout, lun) {
-			const json_t *device = lun->on[node - layout->node];
+			const struct surveyed_lun *device = layout_lun_on(layout, lun, node);
 
-			if (!lun->plan->is_heartbeat && doc_flag(device, "is_filtered"))
+			if (!lun->plan->is_heartbeat && device->is_filtered)
 				step_add_command(steps, host_of(layout, node), text_printf(
 					"lvm lvmdevices --adddev %s",
-					text_quote(doc_text(device, "device"))));
+					text_quote(device->device)));
 		}
 	step_add_command(steps, hosts_all(layout) & ~hosts_with_vg(layout),
 			 text_printf("vgchange --lock-start %s", vg));
-	if (facts_have(layout->vg, "tags", VG_TAG_TAKEN_DOWN))
+	if (layout_vg_is_taken_down(layout))
 		first_runs(steps, "vgchange --deltag " VG_TAG_TAKEN_DOWN " %s", vg);
 	if (devices && layout->vg)
 		first_runs(steps, "vgextend %s %s", vg, devices);
 }
 
+static name_set *tags_of(const struct layout *layout)
+{
+	return layout->vg ? layout->vg->tags : NULL;
+}
+
 static bool has_tag(const struct layout *layout, const char *prefix, const char *value)
 {
-	DOC_EACH_MEMBER(tag, doc_get(layout->vg, "tags"))
+	DOC_EACH_MEMBER(tag, tags_of(layout))
 		if (value ? text_equal(doc_string(tag), text_printf("%s%s", prefix, value)) :
 			    text_starts(doc_string(tag), prefix))
 			return true;
@@ -98,7 +103,7 @@ static void domains_add(struct steps *steps)
 			      has_tag(layout, DOMAIN_TAG_PREFERRED, name);
 		EACH_OF(lun, layout, lun)
 			if (text_equal(lun->plan->domain, name) && lun->on[0] &&
-			    !(is_declared && facts_have(lun->on[0], "tags", name)))
+			    !(is_declared && set_has(lun->on[0]->tags, name)))
 				text_join(&devices, ",", device_of(lun));
 		if (devices)
 			first_runs(steps, "cmirrorctl domain %s %s %s", plan->vg, name, devices);
@@ -112,7 +117,7 @@ static struct vg_policy policy_of(const struct layout *layout)
 {
 	struct vg_policy policy = { 0 };
 
-	DOC_EACH_MEMBER(tag, doc_get(layout->vg, "tags"))
+	DOC_EACH_MEMBER(tag, tags_of(layout))
 		vg_policy_add_tag(&policy, doc_string(tag));
 	return policy;
 }
@@ -127,7 +132,7 @@ static void policy_add(struct steps *steps)
 	const char *options = NULL;
 
 	if (has.mirrors != plan->mirrors &&
-	    (plan->sets_mirrors || (!has.mirrors && !doc_get(layout->vg, "lvs"))))
+	    (plan->sets_mirrors || (!has.mirrors && !(layout->vg && layout->vg->lv_count))))
 		text_add(&options, " --mirrors %u", plan->mirrors);
 	if (has.io_deadline_s != want->deadline_s && (!has.io_deadline_s || plan->failover_s))
 		text_add(&options, " --io-deadline %u", want->deadline_s);
@@ -216,7 +221,7 @@ static host_set hosts_mounted(const struct layout *layout, const struct plan_fil
 	host_set mounted = 0;
 
 	EACH_OF(node, layout, node)
-		if (facts_have(node->facts, "mounts", fs->mount_point))
+		if (facts_mount_type(node->facts, fs->mount_point))
 			mounted |= host_of(layout, node);
 	return mounted;
 }
@@ -250,8 +255,7 @@ static void gfs2_grow(struct steps *steps, const struct plan_file_system *fs)
 	if (!lv_mib)
 		return;
 	EACH_OF(node, layout, node)
-		fs_mib = MAX(fs_mib, doc_number(doc_get(node->facts, "mounted_mib"),
-						fs->mount_point));
+		fs_mib = MAX(fs_mib, facts_mounted_mib(node->facts, fs->mount_point));
 	if (wanted_mib > lv_mib)
 		first_runs(steps, "lvextend -L %" PRIu64 "M %s/%s", wanted_mib, layout->plan->vg,
 			   fs->name);

@@ -48,7 +48,7 @@ static const char *request_of(const struct plan *plan, bool reads_ends)
 }
 
 /* Returns NULL, or the problem. A login script may print something before the answer. */
-static const char *answer_take(struct remote_job *job, json_t **facts)
+static const char *answer_take(struct remote_job *job, struct surveyed_node *node)
 {
 	const char *answer = text_last_line(job->output);
 
@@ -59,8 +59,8 @@ static const char *answer_take(struct remote_job *job, json_t **facts)
 		return "its cmirrorctl has no setup: upgrade cmirror there";
 	if (job->status)
 		return text_printf("cannot examine it: %s", remote_failure(job));
-	*facts = json_loads(answer, 0, NULL);
-	return doc_number(*facts, "format") == FACTS_FORMAT ? NULL :
+	*node = surveyed_decode(json_loads(answer, 0, NULL));
+	return doc_number(node->doc, "format") == FACTS_FORMAT ? NULL :
 	       "its answer has another format: install the same release on all nodes";
 }
 
@@ -102,6 +102,6 @@ const char *survey_take(const struct plan *plan, struct survey *survey)
 void survey_free(struct survey *survey)
 {
 	for (size_t i = 0; i < PLAN_NODES_MAX; i++)
-		json_decref(survey->node[i]);
+		json_decref(survey->node[i].doc);
 	*survey = (struct survey){ .quorum_device = "" };
 }

@@ -3,11 +3,11 @@
 #ifndef CM_SETUP_SURVEY_H
 #define CM_SETUP_SURVEY_H
 
-#include "tools/setup/facts.h"
 #include "tools/setup/plan.h"
+#include "tools/setup/surveyed.h"
 
 struct survey {
-	json_t *node[PLAN_NODES_MAX];	/* as in facts.h */
+	struct surveyed_node node[PLAN_NODES_MAX];
 	const char *quorum_device;	/* the words "installed" and "running", if they apply */
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* survey_storage.c - the VGs, PVs and LVs, from the files of inventory.h. */
-#include <inttypes.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/sysmacros.h>
 #include <time.h>
@@ -12,10 +12,8 @@
 #include "daemons/clvmd/common/vg_lockspace.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
+#include "daemons/clvmd/survey/vg_findings.h"
 #include "lib/daemon/scrub_store.h"
-#include "lib/daemon/scrub_summary.h"
-
-#define SCRUB_OVERDUE_S		(30 * 86400ULL)
 
 static void device_set(json_t *pv, dev_t dev)
 {
@@ -37,7 +35,6 @@ static json_t *scrub_load(const char *dm_uuid)
 	return scrub_record_encode(&record, text) ? NULL : json_string(text);
 }
 
-/* A bad result also raises an alarm, which becomes the finding. */
 static void scrub_add(json_t *doc, json_t *lv, const char *text, uint64_t now_s)
 {
 	struct scrub_summary summary;
@@ -47,10 +44,7 @@ static void scrub_add(json_t *doc, json_t *lv, const char *text, uint64_t now_s)
 	if (!lv || scrub_record_decode(text, &record))
 		return;
 	scrub_summarize(&record, now_s, &summary);
-	if (summary.requested_s && summary.requested_s + SCRUB_OVERDUE_S < now_s)
-		doc_set_text(survey_finding(doc, FINDING_SCRUB_OVERDUE, NULL,
-					    "its scrub has not ended within 30 days"),
-			     "lv", doc_text(lv, "name"));
+	scrub_findings_add(doc, doc_text(lv, "name"), &summary, now_s);
 	if (!*summary.text)
 		return;
 	scrub = doc_child(lv, "scrub");
@@ -91,64 +85,32 @@ static void logs_add(const json_t *inventory)
 	}
 }
 
-static void violation_add(json_t *doc, const char *vg, const char *lv)
+static void vg_judge(json_t *doc, const char *name, const json_t *inventory, const json_t *probed)
 {
-	json_t *finding = survey_finding(doc, FINDING_POLICY,
-					 finding_advice(FINDING_POLICY, vg, NULL).text,
-					 "not mirrored as the VG's policy requires");
+	json_t *pvs = doc_get(doc_get(inventory, "vg"), "pvs");
+	struct short_pv *short_pv = calloc(json_object_size(pvs) + 1, sizeof(*short_pv));
+	struct vg_state vg = {
+		.name = name, .is_read = doc_flag(probed, "is_read"),
+		.is_stuck = doc_flag(probed, "is_stuck"),
+		.has_unsynced_stop = doc_number(probed, "unsynced_stop") >
+				     doc_number(inventory, "stops"),
+		.lacks_metadata = doc_flag(probed, "lacks_metadata"), .short_pv = short_pv,
+		.outgrown = doc_get(inventory, "outgrown"),
+		.violations = doc_get(inventory, "violations"),
+	};
 
-	doc_printf(finding, "lv", "%s/%s", vg, lv);
-}
-
-static bool has_pv(const json_t *vg, const char *reach)
-{
-	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
-		if (doc_is(pv, "reach", reach))
-			return true;
-	return false;
-}
-
-static void unread_add(json_t *doc, const char *vg, const char *when)
-{
-	survey_finding(doc, FINDING_VG_UNKNOWN, NULL, "clvmd has not read VG %s %s", vg, when);
-}
-
-static void outdated_add(json_t *doc, const json_t *inventory, const json_t *probed)
-{
-	const json_t *vg = doc_get(inventory, "vg");
-
-	if (has_pv(vg, "hung"))	/* its array is the problem */
-		return;
-	if (doc_flag(probed, "is_stuck"))
-		unread_add(doc, doc_text(vg, "name"), "recently");
-	else if (doc_number(probed, "unsynced_stop") > doc_number(inventory, "stops"))
-		unread_add(doc, doc_text(vg, "name"),
-			   "since it deactivated a mirror that may not be in sync");
-}
-
-/* If no PV works, the arrays are the problem. */
-static void metadata_loss_add(json_t *doc, const json_t *vg)
-{
-	if (has_pv(vg, "ok"))
-		survey_finding(doc, FINDING_METADATA_UNREADABLE, NULL,
-			       "no PV has readable metadata of VG %s", doc_text(vg, "name"));
-}
-
-static void short_pvs_add(json_t *doc, const json_t *inventory)
-{
-	const json_t *vg = doc_get(inventory, "vg");
-
-	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
+	CM_ASSERT(short_pv);
+	DOC_EACH_MEMBER(pv, pvs) {
 		uint64_t needed_sect = doc_number(doc_get(inventory, "short"), DOC_KEY(pv));
 
+		vg.has_working_pv |= doc_is(pv, "reach", "ok");
+		vg.has_hung_pv |= doc_is(pv, "reach", "hung");
 		if (needed_sect)
-			survey_finding(doc, FINDING_PV_SHORT, NULL,
-				       "%s is too short for a mirror of %s: it has %" PRIu64
-				       " of %" PRIu64 " sectors", doc_text(pv, "device"),
-				       doc_text(vg, "name"),
-				       doc_number(doc_get(inventory, "sizes"), DOC_KEY(pv)),
-				       needed_sect);
+			short_pv[vg.short_pv_count++] = (struct short_pv){ doc_text(pv, "device"),
+				doc_number(doc_get(inventory, "sizes"), DOC_KEY(pv)), needed_sect };
 	}
+	vg_findings_add(doc, &vg);
+	free(short_pv);
 }
 
 /* clvmd has no record of the LVs that plain LVM runs. */
@@ -173,8 +135,10 @@ static bool vg_add(json_t *doc, const char *name, json_t *probed, bool is_recent
 	json_t *vg = doc_get(inventory, "vg");
 
 	if (!doc_number(vg, "seqno") ||
-	    (*doc_text(probed, "uuid") && !doc_is(vg, "uuid", doc_text(probed, "uuid"))))
+	    (*doc_text(probed, "uuid") && !doc_is(vg, "uuid", doc_text(probed, "uuid")))) {
+		vg_findings_add(doc, &(struct vg_state){ .name = name });
 		return false;
+	}
 	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
 		const json_t *probe = doc_get(doc_get(probed, "pvs"), DOC_KEY(pv));
 
@@ -188,17 +152,7 @@ static bool vg_add(json_t *doc, const char *name, json_t *probed, bool is_recent
 	doc_copy(probed, inventory, "metadata_percent", NULL);	/* for survey_capacity() */
 	logs_add(inventory);
 	active_plain_add(vg);
-	short_pvs_add(doc, inventory);
-	DOC_EACH_MEMBER(store, doc_get(inventory, "outgrown"))
-		survey_finding(doc, FINDING_WARNING, "remove that snapshot", "plain LVM has "
-			       "extended the mirrored snapshot %s/%s, so its origin cannot start",
-			       name, DOC_KEY(store));
-	if (doc_flag(probed, "lacks_metadata"))
-		metadata_loss_add(doc, vg);
-	else if (doc_flag(probed, "is_read"))
-		outdated_add(doc, inventory, probed);
-	DOC_EACH_MEMBER(lv, doc_get(inventory, "violations"))
-		violation_add(doc, name, doc_string(lv));
+	vg_judge(doc, name, inventory, probed);
 	return doc_flag(probed, "is_read");
 }
 
@@ -213,10 +167,8 @@ void survey_storage(json_t *doc, const json_t *probes)
 		/* It may have been removed since the monitor's last tick. */
 		if (!doc_flag(probed, "is_used") && !vg_lockspace_instance(DOC_KEY(probed)))
 			continue;
-		if (vg_add(doc, DOC_KEY(probed), probed, is_recent))
-			continue;
-		doc_set(doc, "lists_all_vgs", json_false());
-		unread_add(doc, DOC_KEY(probed), "yet");
+		if (!vg_add(doc, DOC_KEY(probed), probed, is_recent))
+			doc_set(doc, "lists_all_vgs", json_false());
 	}
 	scrubs_add(doc);
 }

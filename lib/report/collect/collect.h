@@ -10,6 +10,7 @@
 #define CM_REPORT_COLLECT_H
 
 #include "lib/report/facts/node_facts.h"
+#include "lib/report/overview/doc.h"
 #include "lib/report/report.h"
 
 #define SYSTEMD_DIR "/run/systemd/system"	/* exists if systemd runs the node */
@@ -21,9 +22,10 @@ FACT_SECTIONS(READER_DECLARE)
 
 int section_read(struct node_facts *facts, enum fact_section section, struct cm_errmsg *err);
 
-/* These fill a section from a report that the caller has. */
+/* These fill a section from a report or a view that the caller has. */
 void cmirrord_facts_take(struct cmirrord_facts *cmirrord, const struct report *report);
 void volume_facts_take(struct volume_facts *volumes, const struct report *report);
+void view_facts_take(struct view_facts *view, const json_t *doc, const json_t *doubts);
 
 /* ---- for the readers ---- */
 

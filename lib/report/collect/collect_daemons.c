@@ -184,7 +184,7 @@ static void view_finding_add(struct view_facts *view, const json_t *entry)
 	finding->severity = severity_of(doc_text(entry, "severity"));
 }
 
-static void view_take(struct view_facts *view, const json_t *doc, const json_t *doubts)
+void view_facts_take(struct view_facts *view, const json_t *doc, const json_t *doubts)
 {
 	FACT_SET(view->summary, doc_text(doc, "summary"));
 	DOC_EACH(problem, doc_get(doc, "problems"))
@@ -212,6 +212,6 @@ int view_facts_read(struct node_facts *facts, struct cm_errmsg *err)
 	    overview_ask_changed_vgs(CLVMD_SOCKET, start_ms, start_ms, &answers, doubts, err))
 		return -EIO;
 	view = overview_merge(answers, (uint64_t)time(NULL));
-	view_take(&facts->view, view, doubts);
+	view_facts_take(&facts->view, view, doubts);
 	return 0;
 }

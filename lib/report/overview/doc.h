@@ -50,8 +50,14 @@ void doc_copy(json_t *to, const json_t *from, ...) __attribute__((sentinel));
 json_t *doc_child(json_t *object, const char *key);
 json_t *doc_array(json_t *object, const char *key);	/* likewise */
 
-/* A set of strings is an object whose values equal their keys. */
-void doc_set_add(json_t *set, const char *text);
+/* A set of strings is an object whose values equal their keys. NULL is an empty one. */
+typedef json_t name_set;
+void doc_set_add(name_set *set, const char *text);
+static inline bool set_has(const name_set *set, const char *name)
+{
+	return doc_get(set, name);
+}
+
 /* A new array of the values of @object, in the order of strverscmp() on their keys. */
 json_t *doc_sorted(json_t *object);
 

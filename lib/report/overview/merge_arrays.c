@@ -1,293 +1,258 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* merge_arrays.c - the arrays, which nodes reach them, and the problems of those that fail. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "lib/device/array_id.h"
 #include "lib/report/overview/merge.h"
 
-#define NAMES_SHOWN	4
+#define REACH_BIT(name)		(1U << REACH_##name)
+#define STANDING_BIT(name)	(1U << STANDING_##name)
+#define FAILURES		(REACH_BIT(UNREACHABLE) | REACH_BIT(HUNG) | REACH_BIT(PARTIAL))
 
-static bool is_failure(const char *reach)
+static bool is_failure(enum reach reach)
 {
-	return !strcmp(reach, "unreachable") || !strcmp(reach, "hung") || !strcmp(reach, "partial");
+	return FAILURES >> reach & 1;
 }
 
-static const json_t *pv_in(const json_t *report, const json_t *vg, const char *uuid)
+/* A node that has booted without the PV knows no identifiers. */
+static void pv_add(struct merge *merge, const struct reported_vg *vg,
+		   const struct reported_pv *listed)
 {
-	return doc_get(doc_get(doc_get(doc_get(report, "vgs"), doc_text(vg, "uuid")), "pvs"), uuid);
+	struct view_pv *pv = &merge->pv[merge->pv_count++];
+
+	*pv = (struct view_pv){ .listed = listed, .vg = vg, .uuid = listed->uuid, .ids = "" };
+	POOL_ARRAY(merge->mem, pv->seen, merge->node_count);
+	POOL_ARRAY(merge->mem, pv->reach, merge->node_count);
+	EACH_REPORTER(node, merge) {
+		const struct reported_vg *started = report_vg(node->report, vg->uuid);
+		const struct reported_pv *seen = vg_pv(started, pv->uuid);
+
+		pv->seen[node - merge->node] = seen;
+		if (seen)
+			pv->reach[node - merge->node] = seen->reach;
+		else if (!started && node->report->lists_all_vgs)
+			pv->reach[node - merge->node] = REACH_UNUSED;
+		if (seen && !*pv->ids)
+			pv->ids = seen->ids;
+	}
+	pv->device = pv->seen[0] ? pv->seen[0]->device : NULL;
+	index_set(merge->pv_by_uuid, pv->uuid, pv);
 }
 
-static const char *pv_reach(const json_t *report, const json_t *vg, const char *uuid)
+/* The name and the selector must work on the asking node, where another node's path may not. */
+static struct view_array *array_get(struct merge *merge, const struct view_pv *pv,
+				    const struct array_member *member)
 {
-	const char *reach = doc_text(pv_in(report, vg, uuid), "reach");
-
-	if (doc_flag(report, "lists_all_vgs") &&
-	    !doc_get(doc_get(report, "vgs"), doc_text(vg, "uuid")))
-		return "unused";
-	if (!strcmp(reach, "ok") || !strcmp(reach, "unused") || is_failure(reach))
-		return reach;
-	return "unknown";
-}
-
-/* @name and @selector must work on the asking node, where another node's path may not. */
-static json_t *array_get(struct merge *merge, const char *uuid, const char *tag, const char *device,
-			 const struct array_member *member)
-{
+	const char *tag = pv->listed->domain ?: "";
 	const char *name = *tag || member->count < 2 ? tag : member->name;
-	struct merge_key key = *name ? merge_key("@%s", name) :
-				       merge_key("pv %s %s", device ?: "", uuid);
-	json_t *array = doc_child(merge->arrays, key.text);
+	const char *key = *name ? merge_text(merge, "@%s", name) :
+				  merge_text(merge, "pv %s %s", pv->device ?: "", pv->uuid);
+	struct view_array *array;
 
-	if (json_object_size(array))
-		return array;
-	doc_set_text(array, "name", *name ? name : device ?: uuid);
-	doc_set_text(array, "selector", *name ? key.text : uuid);
-	doc_set_text(array, "basis", *tag ? "declared" : array_basis_word(member->basis));
-	doc_set(array, "state", NULL);
-	doc_child(array, "vgs");
-	doc_set_number(array, "mirrors", 0);
-	doc_child(array, "legs");
-	doc_child(array, "reach");
-	doc_set(array, "pvs", json_array());
+	EACH_OF(known, merge, array)
+		if (!strcmp(known->key, key))
+			return known;
+	array = &merge->array[merge->array_count++];
+	*array = (struct view_array){
+		.key = key, .name = *name ? key + 1 : pv->device ?: pv->uuid,
+		.selector = *name ? key : pv->uuid, .is_declared = *tag,
+		.basis = *tag ? "declared" : array_basis_word(member->basis),
+		.is_assumed = !*tag && member->basis != ARRAY_REPORTED,
+		.vgs = merge_set_new(merge), .leg_counts = merge_set_new(merge),
+	};
+	POOL_ARRAY(merge->mem, array->reach, merge->node_count);
 	return array;
 }
 
-static void pv_add(struct merge *merge, const json_t *vg, const char *uuid, const char *tag,
-		   const struct array_member *member)
+static enum reach array_reach(const struct merge *merge, const struct view_array *array,
+			      size_t place)
 {
-	const json_t *asker = json_object_iter_value(json_object_iter(merge->nodes));
-	const json_t *here = pv_in(doc_get(merge->reports, doc_text(asker, "name")), vg, uuid);
-	json_t *array = array_get(merge, uuid, tag, json_string_value(doc_get(here, "device")),
-				  member);
-	json_t *pv = doc_append(doc_get(array, "pvs"), json_object());
-	json_auto_t *nodes = doc_sorted(merge->nodes);
+	static const enum reach worst_first[] = {
+		REACH_HUNG, REACH_UNREACHABLE, REACH_UNKNOWN, REACH_OK,
+	};
+	uint32_t seen = 0;
 
-	doc_set(merge->pv_arrays, uuid, json_incref(array));
-	doc_set_add(doc_get(array, "vgs"), doc_text(vg, "name"));
-	doc_set_text(pv, "uuid", uuid);
-	doc_set_text(pv, "vg", doc_text(vg, "name"));
-	doc_copy(pv, here, "device", NULL);
-	doc_copy(pv, doc_get(doc_get(vg, "pvs"), uuid), "size_bytes", "free_bytes", NULL);
-	DOC_EACH(node, nodes) {
-		const char *name = doc_text(node, "name");
-
-		doc_set_text(doc_child(pv, "reach"), name,
-			     pv_reach(doc_get(merge->reports, name), vg, uuid));
-	}
-}
-
-static const char *array_reach(const json_t *array, const char *node)
-{
-	static const char *const worst_first[] = { "hung", "unreachable", "unknown", "ok" };
-	json_auto_t *seen = json_object();
-
-	DOC_EACH(pv, doc_get(array, "pvs"))
-		doc_set_add(seen, doc_text(doc_get(pv, "reach"), node));
+	EACH_PV_OF(pv, merge, array)
+		seen |= 1U << pv->reach[place];
+	if (seen & REACH_BIT(OK) && seen & (REACH_BIT(HUNG) | REACH_BIT(UNREACHABLE)))
+		return REACH_PARTIAL;
 	for (size_t i = 0; i < CM_ARRAY_COUNT(worst_first); i++)
-		if (doc_get(seen, worst_first[i]))
-			return is_failure(worst_first[i]) && doc_get(seen, "ok") ? "partial" :
-										   worst_first[i];
-	return "unused";
-}
-
-/* A node that has booted without the PV knows none. */
-static const char *ids_find(struct merge *merge, const json_t *vg, const char *uuid)
-{
-	DOC_EACH_MEMBER(report, merge->reports)
-		if (!*doc_text(merge->pv_ids, uuid))
-			doc_set_text(merge->pv_ids, uuid, doc_text(pv_in(report, vg, uuid), "ids"));
-	return doc_text(merge->pv_ids, uuid);
-}
-
-static void pvs_add(struct merge *merge)
-{
-	struct array_member *member, *at;
-	size_t count = 0;
-
-	DOC_EACH_MEMBER(vg, merge->vgs)
-		count += json_object_size(doc_get(vg, "pvs"));
-	at = member = calloc(count + 1, sizeof(*member));
-	CM_ASSERT(member);
-	DOC_EACH_MEMBER(vg, merge->vgs) {
-		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
-			const char *ids = ids_find(merge, vg, DOC_KEY(pv));
-
-			(at++)->ids = doc_get(pv, "domain") || doc_get(vg, "domains") ? "" : ids;
-		}
-	}
-	arrays_group(member, count);
-	at = member;
-	DOC_EACH_MEMBER(vg, merge->vgs)
-		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
-			pv_add(merge, vg, DOC_KEY(pv), doc_text(pv, "domain"), at++);
-	free(member);
+		if (seen >> worst_first[i] & 1)
+			return worst_first[i];
+	return REACH_UNUSED;
 }
 
 void merge_arrays(struct merge *merge)
 {
-	json_auto_t *nodes = doc_sorted(merge->nodes);
+	struct array_member *member;
+	size_t count = 0;
 
-	pvs_add(merge);
-	DOC_EACH_MEMBER(array, merge->arrays) {
-		doc_set(array, "vgs", doc_sorted(doc_get(array, "vgs")));
-		DOC_EACH(node, nodes)
-			doc_set_text(doc_get(array, "reach"), doc_text(node, "name"),
-				     array_reach(array, doc_text(node, "name")));
+	EACH_OF(vg, merge, vg)
+		count += (*vg)->pv_count;
+	merge->pv_by_uuid = index_new(count);
+	POOL_ARRAY(merge->mem, merge->pv, count);
+	POOL_ARRAY(merge->mem, merge->array, count);
+	POOL_ARRAY(merge->mem, member, count);
+	EACH_OF(vg, merge, vg)
+		EACH_OF(listed, *vg, pv)
+			pv_add(merge, *vg, listed);
+	EACH_OF(pv, merge, pv)
+		member[pv - merge->pv].ids = pv->listed->domain || pv->vg->domains ? "" : pv->ids;
+	arrays_group(member, count);
+	EACH_OF(pv, merge, pv) {
+		pv->array = array_get(merge, pv, &member[pv - merge->pv]);
+		doc_set_add(pv->array->vgs, pv->vg->name);
 	}
+	EACH_OF(array, merge, array)
+		for (size_t place = 0; place < merge->node_count; place++)
+			array->reach[place] = array_reach(merge, array, place);
 }
 
 /* ---- states and problems, once the legs are counted ---- */
 
-static bool has_legs(const json_t *array, const char *state)
+/* Returns the mask of the values that @reach has for any node. */
+static uint32_t reach_mask(const struct merge *merge, const enum reach *reach)
 {
-	return doc_get(doc_get(array, "legs"), state);
+	uint32_t mask = 0;
+
+	for (size_t place = 0; place < merge->node_count; place++)
+		mask |= 1U << reach[place];
+	return mask;
 }
 
-/* A stale leg is not in use either, and may have failed before the array was taken offline. */
-static bool is_offline(const json_t *array)
+static enum array_state state_of(const struct view_array *array, uint32_t reach)
 {
-	return has_legs(array, "offline") &&
-	       json_object_size(doc_get(array, "legs")) == 1U + has_legs(array, "stale");
+	uint32_t legs = array->leg_standings;
+
+	/* A stale leg is not in use either, and may have failed before the array went offline. */
+	if ((legs & ~STANDING_BIT(STALE)) == STANDING_BIT(OFFLINE))
+		return ARRAY_OFFLINE;
+	if (!(reach & (REACH_BIT(OK) | REACH_BIT(PARTIAL))))
+		return reach & FAILURES ? ARRAY_DOWN : ARRAY_STATE_UNKNOWN;
+	if (reach & FAILURES ||
+	    legs & (STANDING_BIT(FAILED) | STANDING_BIT(DIVERGED) | STANDING_BIT(OFFLINE)))
+		return ARRAY_DEGRADED;
+	if (legs & (STANDING_BIT(REBUILDING) | STANDING_BIT(SYNCING)))
+		return ARRAY_SYNCING;
+	return legs & STANDING_BIT(STALE) ? ARRAY_DEGRADED : ARRAY_OK;
 }
 
-static bool has_reach(const json_t *array, const char *word)
+static struct problem *offline_problem(struct merge *merge, const struct view_array *array,
+				       uint32_t reach)
 {
-	DOC_EACH_MEMBER(reach, doc_get(array, "reach"))
-		if (!strcmp(doc_string(reach), word))
-			return true;
-	return false;
-}
+	struct problem *problem = problem_get(merge, FINDING_ARRAY_OFFLINE, array->selector);
 
-/* Of an array or a PV. */
-static json_t *failing_nodes(const json_t *storage)
-{
-	json_t *nodes = json_array();
-
-	DOC_EACH_MEMBER(reach, doc_get(storage, "reach"))
-		if (is_failure(doc_string(reach)))
-			doc_append(nodes, json_string(DOC_KEY(reach)));
-	return nodes;
-}
-
-static const char *state_of(const json_t *array, bool is_failing)
-{
-	if (is_offline(array))
-		return "offline";
-	if (!has_reach(array, "ok") && !has_reach(array, "partial"))
-		return is_failing ? "down" : "unknown";
-	if (is_failing || has_legs(array, "failed") || has_legs(array, "diverged") ||
-	    has_legs(array, "offline"))
-		return "degraded";
-	if (has_legs(array, "rebuilding") || has_legs(array, "syncing"))
-		return "syncing";
-	return has_legs(array, "stale") ? "degraded" : "ok";
-}
-
-static json_t *offline_problem(struct merge *merge, const json_t *array, bool is_failing)
-{
-	const char *selector = doc_text(array, "selector");
-	json_t *problem = problem_get(merge, FINDING_ARRAY_OFFLINE, selector);
-
-	problem_describe(problem, "arrays", is_failing ? "offline and unreachable" : "offline",
-			 finding_advice(FINDING_ARRAY_OFFLINE, NULL, selector).text);
+	problem_describe(merge, problem, SUBJECT_ARRAYS,
+			 reach & FAILURES ? "offline and unreachable" : "offline",
+			 finding_advice(FINDING_ARRAY_OFFLINE, NULL, array->selector).text);
 	return problem;
 }
 
 /* vgextend enters a PV only in the devices file of its own node. */
-static const char *paths_of(const struct merge *merge, const json_t *nodes)
+static const char *paths_of(const struct merge *merge, const struct view_array *array)
 {
-	DOC_EACH(node, nodes)
-		if (doc_flag(doc_get(merge->reports, doc_string(node)), "use_devicesfile"))
+	EACH_REPORTER(node, merge)
+		if (is_failure(array->reach[node - merge->node]) && node->report->uses_devices_file)
 			return "the storage paths there, or the entries in the devices file (lvm "
 			       "lvmdevices --adddev)";
 	return "the storage paths there";
 }
 
-/* PVs without a domain that fail on the same nodes are probably on one array. */
-static json_t *failure_problem(struct merge *merge, const json_t *array, const json_t *nodes)
+/* Returns a new array of their names, by their ids. */
+static json_t *failing_nodes(const struct merge *merge, const struct view_array *array)
 {
-	const char *selector = doc_text(array, "selector");
-	const char *what = doc_is(array, "basis", "declared") ? selector : "missing";
-	const json_t *vgs = doc_get(array, "vgs");
-	bool is_down = doc_is(array, "state", "down"), is_partial = has_reach(array, "partial");
-	enum finding_id id = is_down ? FINDING_ARRAY_DOWN : FINDING_ARRAY_UNREACHABLE;
-	struct merge_key cause = merge_key("%s %s", what, doc_list(nodes, SIZE_MAX).text);
-	json_t *problem = problem_get(merge, id, cause.text);
+	json_t *names = json_array();
 
-	doc_set_text(problem, "subject", "arrays");
-	doc_printf(problem, "text", "%s%s%s %s", is_down ? "down, " : "",
-		   is_partial ? "partly " : "",
-		   has_reach(array, "hung") ? "not responding on" : "unreachable from",
-		   doc_list(nodes, NAMES_SHOWN).text);
+	EACH_NODE_BY_ID(node, merge)
+		if (is_failure(array->reach[node - merge->node]))
+			doc_append(names, json_string(node->name));
+	return names;
+}
+
+/* PVs without a domain that fail on the same nodes are probably on one array. */
+static struct problem *failure_problem(struct merge *merge, const struct view_array *array,
+				       uint32_t reach)
+{
+	const char *what = array->is_declared ? array->selector : "missing";
+	bool is_down = array->state == ARRAY_DOWN, is_partial = reach & REACH_BIT(PARTIAL);
+	enum finding_id id = is_down ? FINDING_ARRAY_DOWN : FINDING_ARRAY_UNREACHABLE;
+	json_auto_t *nodes = failing_nodes(merge, array);
+	struct merge_key cause = merge_key("%s %s", what, doc_list(nodes, SIZE_MAX).text);
+	struct problem *problem = problem_get(merge, id, cause.text);
+	struct merge_key text = merge_key("%s%s%s %s", is_down ? "down, " : "",
+		is_partial ? "partly " : "",
+		reach & REACH_BIT(HUNG) ? "not responding on" : "unreachable from",
+		doc_list(nodes, NAMES_SHOWN).text);
+	struct doc_list vg = set_list(array->vgs, 1);
+
 	if (!is_down)
 		what = is_partial ? "the PVs that cmirrorctl cluster --all shows as failing" :
-				    paths_of(merge, nodes);
-	doc_set_text(problem, "advice", finding_advice(id, json_array_size(vgs) == 1 ?
-				doc_string(json_array_get(vgs, 0)) : "VG", what).text);
+				    paths_of(merge, array);
+	problem_describe(merge, problem, SUBJECT_ARRAYS, text.text, finding_advice(id,
+			 json_object_size(array->vgs) == 1 ? vg.text : "VG", what).text);
 	return problem;
 }
 
-static void unprobed_report(struct merge *merge, const json_t *array)
+static void unprobed_report(struct merge *merge, const struct view_array *array)
 {
-	DOC_EACH_MEMBER(report, merge->reports) {
-		json_t *problem;
+	EACH_REPORTER(node, merge) {
+		struct problem *problem;
 
 		/* A report that lacks VGs has its own finding. */
-		if (!doc_flag(report, "lists_all_vgs") ||
-		    !doc_is(doc_get(array, "reach"), DOC_KEY(report), "unknown"))
+		if (!node->report->lists_all_vgs ||
+		    array->reach[node - merge->node] != REACH_UNKNOWN)
 			continue;
 		problem = problem_get(merge, FINDING_ARRAY_UNKNOWN, "");
-		problem_describe(problem, "nodes", "a PV has not answered yet", NULL);
-		problem_add(problem, "nodes", DOC_KEY(report));
-		problem_add(problem, "arrays", doc_text(array, "name"));
+		problem_describe(merge, problem, SUBJECT_NODES, "a PV has not answered yet", NULL);
+		problem_add(problem, SUBJECT_NODES, node->name);
+		problem_add(problem, SUBJECT_ARRAYS, array->name);
 	}
 }
 
-static void array_judge(struct merge *merge, json_t *array)
+static void array_judge(struct merge *merge, struct view_array *array)
 {
-	json_auto_t *nodes = failing_nodes(array);
-	bool is_failing = json_array_size(nodes);
-	json_t *problem;
+	uint32_t reach = reach_mask(merge, array->reach);
+	struct problem *problem;
+	bool is_offline;
 
-	doc_set_text(array, "state", state_of(array, is_failing));
+	array->state = state_of(array, reach);
+	is_offline = array->state == ARRAY_OFFLINE;
 	unprobed_report(merge, array);
-	if (!is_failing && !is_offline(array))
+	if (!(reach & FAILURES) && !is_offline)
 		return;
-	problem = is_offline(array) ? offline_problem(merge, array, is_failing) :
-				      failure_problem(merge, array, nodes);
-	problem_add(problem, "arrays", doc_text(array, "name"));
-	DOC_EACH(node, nodes)
-		problem_add(problem, "nodes", doc_string(node));
-	DOC_EACH(pv, doc_get(array, "pvs")) {
-		json_auto_t *failing = failing_nodes(pv);
-
-		if (is_offline(array) || json_array_size(failing))
-			doc_set(merge->causes, doc_text(pv, "uuid"), json_incref(problem));
-	}
+	problem = is_offline ? offline_problem(merge, array, reach) :
+			       failure_problem(merge, array, reach);
+	problem_add(problem, SUBJECT_ARRAYS, array->name);
+	EACH_OF(node, merge, node)
+		if (is_failure(array->reach[node - merge->node]))
+			problem_add(problem, SUBJECT_NODES, node->name);
+	EACH_PV_OF(pv, merge, array)
+		if (is_offline || reach_mask(merge, pv->reach) & FAILURES)
+			pv->cause = problem;
 }
 
-/* An idle or inactive mirror is affected without having noticed. */
-static void mirror_attribute(struct merge *merge, const json_t *mirror)
+static void store_attribute(const struct merge *merge, const struct volume *snapshot)
 {
-	DOC_EACH(leg, doc_get(mirror, "legs"))
-		DOC_EACH(pv, doc_get(leg, "pvs"))
-			problem_add(doc_get(merge->causes, doc_string(pv)), "lvs",
-				    doc_text(mirror, "name"));
+	EACH_OF(uuid, &snapshot->listed->pvs, item) {
+		const struct view_pv *pv = pv_with_uuid(merge, *uuid);
+
+		if (!pv || !pv->cause)
+			continue;
+		problem_add(pv->cause, SUBJECT_LVS, snapshot->name);
+		doc_set_add(pv->cause->snapshots, snapshot->name);
+	}
 }
 
 void merge_array_states(struct merge *merge)
 {
-	DOC_EACH_MEMBER(array, merge->arrays)
+	EACH_OF(array, merge, array)
 		array_judge(merge, array);
-	DOC_EACH_MEMBER(mirror, merge->mirrors)
-		mirror_attribute(merge, mirror);
-	DOC_EACH_MEMBER(pvs, merge->stores) {
-		DOC_EACH(pv, pvs) {
-			json_t *cause = doc_get(merge->causes, doc_string(pv));
-
-			problem_add(cause, "lvs", DOC_KEY(pvs));
-			problem_add(cause, "snapshots", DOC_KEY(pvs));
-		}
-	}
+	/* An idle or inactive LV is affected without having noticed. */
+	EACH_NAMED(mirror, &merge->mirrors)
+		EACH_OF(leg, mirror, leg)
+			EACH_OF(pv, leg, pv)
+				problem_add((*pv)->cause, SUBJECT_LVS, mirror->name);
+	EACH_NAMED(snapshot, &merge->snapshots)
+		if (snapshot->listed)
+			store_attribute(merge, snapshot);
 }

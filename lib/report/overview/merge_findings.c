@@ -1,108 +1,122 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* merge_findings.c - assigns each finding of each node to the problem that is its cause. */
+#include <inttypes.h>
 #include <string.h>
 
-#include "lib/daemon/alarm.h"
 #include "lib/report/overview/merge.h"
 
-static json_t *cause_in(const struct merge *merge, const json_t *pvs)
+static struct problem *storage_cause(const struct merge *merge,
+				     const struct reported_finding *finding,
+				     const struct volume *mirror)
 {
-	DOC_EACH(pv, pvs)
-		if (doc_get(merge->causes, doc_string(pv)))
-			return doc_get(merge->causes, doc_string(pv));
-	return NULL;
-}
+	EACH_OF(uuid, &finding->pvs, item) {
+		const struct view_pv *pv = pv_with_uuid(merge, *uuid);
 
-static json_t *storage_cause(const struct merge *merge, const json_t *finding, const json_t *mirror)
-{
-	if (doc_get(finding, "pvs"))
-		return cause_in(merge, doc_get(finding, "pvs"));
-	DOC_EACH(leg, doc_get(mirror, "legs"))
-		if (!doc_is(leg, "state", "current") && !doc_is(leg, "state", "inactive") &&
-		    cause_in(merge, doc_get(leg, "pvs")))
-			return cause_in(merge, doc_get(leg, "pvs"));
+		if (pv && pv->cause)
+			return pv->cause;
+	}
+	if (finding->names_pvs || !mirror)
+		return NULL;
+	EACH_OF(leg, mirror, leg)
+		EACH_OF(pv, leg, pv)
+			if ((*pv)->cause && leg->standing != STANDING_CURRENT &&
+			    leg->standing != STANDING_INACTIVE)
+				return (*pv)->cause;
 	return NULL;
 }
 
 /* The DLM grants no lock while a node awaits fencing or quorum is lost. */
-static json_t *locks_cause(const struct merge *merge)
+static struct problem *locks_cause(const struct merge *merge)
 {
-	DOC_EACH_MEMBER(problem, merge->problems)
-		if (doc_is(problem, "kind", "node-lost") || doc_is(problem, "kind", "no-quorum"))
+	EACH_PROBLEM(problem, merge)
+		if (problem->id == FINDING_NODE_LOST || problem->id == FINDING_NO_QUORUM)
 			return problem;
 	return NULL;
 }
 
-/* The problem whose remedy also ends @finding, or NULL. Held I/O always stays a problem itself. */
-static json_t *cause_of(const struct merge *merge, const json_t *finding, const json_t *mirror)
+/* Returns the problem whose remedy also ends @finding, or NULL. Held I/O always stays a problem. */
+static struct problem *cause_of(const struct merge *merge, const struct reported_finding *finding,
+				const struct volume *mirror)
 {
-	json_t *cause = storage_cause(merge, finding, mirror);
-	bool is_offline = doc_is(cause, "kind", "array-offline");
+	const struct view_node *node = node_with_id(merge, finding->nodeid);
+	struct problem *cause = storage_cause(merge, finding, mirror);
+	bool is_offline = cause && cause->id == FINDING_ARRAY_OFFLINE;
 
-	if (doc_is(finding, "kind", "node-lost"))
-		return doc_get(merge->causes, merge_node_key(finding, "node").text);
-	if (doc_is(finding, "kind", "locks-blocked"))
+	switch (finding->id) {
+	case FINDING_NODE_LOST:
+		return node ? node->cause : NULL;
+	case FINDING_LOCKS_BLOCKED:
 		return locks_cause(merge);
-	if (doc_is(finding, "kind", ALARM_INACTIVE_STALE))
+	case FINDING_INACTIVE_STALE:
 		return cause;
-	if (doc_is(finding, "kind", "leg-offline"))
+	case FINDING_LEG_OFFLINE:
 		return is_offline ? cause : NULL;
-	if (doc_is(finding, "kind", "leg-failed") || doc_is(finding, "kind", "log-failed") ||
-	    doc_is(finding, "kind", "leg-refused"))
+	case FINDING_LEG_FAILED:
+	case FINDING_LOG_FAILED:
+	case FINDING_LEG_REFUSED:
 		return is_offline ? NULL : cause;
-	return NULL;
+	default:
+		return NULL;
+	}
 }
 
 /* Texts about an LV name its devices and give figures, so they differ for the same cause. */
-static struct merge_key group_of(const json_t *finding, const json_t *array)
+static struct merge_key group_of(const struct reported_finding *finding,
+				 const struct view_array *array)
 {
-	if (doc_is(finding, "kind", "no-quorum"))
+	enum finding_id id = finding->id;
+
+	if (id == FINDING_NO_QUORUM)
 		return merge_key("%s", "");
 	/* Their advice differs by the VG or by the cause, and names no LV. */
-	if (doc_is(finding, "kind", "policy") || doc_is(finding, "kind", ALARM_INACTIVE_STALE))
-		return merge_key("%s", doc_text(finding, "advice"));
-	if (!doc_get(finding, "lv") || doc_is(finding, "kind", "warning") ||
-	    doc_is(finding, "kind", ALARM_DUPLICATE_PV))
-		return merge_key("%s", doc_text(finding, "text"));
-	return merge_key("%s %s %s", doc_text(finding, "severity"), doc_text(array, "selector"),
-			 merge_node_key(finding, "node").text);
+	if (id == FINDING_POLICY || id == FINDING_INACTIVE_STALE)
+		return merge_key("%s", finding->advice);
+	if (!finding->lv || id == FINDING_WARNING || id == FINDING_DUPLICATE_PV)
+		return merge_key("%s", finding->text);
+	return merge_key("%d %s %" PRIu64, finding->severity, array ? array->selector : "",
+			 finding->nodeid);
 }
 
-static json_t *own_problem(struct merge *merge, const char *node, const json_t *finding)
+static struct problem *own_problem(struct merge *merge, const char *node,
+				   const struct reported_finding *finding)
 {
-	const json_t *pv = json_array_get(doc_get(finding, "pvs"), 0);
-	const json_t *array = doc_get(merge->pv_arrays, doc_string(pv));
-	json_t *problem = problem_of_finding(merge, finding, group_of(finding, array).text);
-	const char *lv = doc_text(finding, "lv");
+	const struct view_pv *pv = finding->pvs.item_count ?
+				   pv_with_uuid(merge, finding->pvs.item[0]) : NULL;
+	const struct view_array *array = pv ? pv->array : NULL;
+	struct problem *problem = problem_of_finding(merge, finding, group_of(finding, array).text);
+	const char *lv = finding->lv ?: "";
 
 	/* The text and the advice are those of the LV that is named first. */
-	if (!doc_get(problem, "text") || strverscmp(lv, doc_text(problem, "example")) < 0) {
-		problem_describe(problem, *lv ? "lvs" : "nodes", doc_text(finding, "text"),
-				 doc_text(finding, "advice"));
-		doc_set_text(problem, "example", lv);
+	if (!problem->text || strverscmp(lv, problem->example) < 0) {
+		problem_describe(merge, problem, *lv ? SUBJECT_LVS : SUBJECT_NODES, finding->text,
+				 finding->advice);
+		problem->example = lv;
 	}
-	problem_add(problem, "arrays", doc_text(array, "name"));
-	problem_add(problem, "nodes", node);
+	if (array)
+		problem_add(problem, SUBJECT_ARRAYS, array->name);
+	problem_add(problem, SUBJECT_NODES, node);
 	return problem;
 }
 
-static void finding_assign(struct merge *merge, const char *node, const json_t *finding)
+static void finding_assign(struct merge *merge, const char *node,
+			   const struct reported_finding *finding)
 {
-	const json_t *mirror = doc_get(merge->mirrors, doc_text(finding, "lv"));
-	json_t *problem;
+	const struct volume *mirror = volume_named(&merge->mirrors, finding->lv ?: "");
+	struct problem *problem;
 
 	/* The nodes that run the mirror know its leg states. */
-	if (doc_is(finding, "kind", ALARM_INACTIVE_STALE) && doc_get(mirror, "sync_percent"))
+	if (finding->id == FINDING_INACTIVE_STALE && mirror && mirror->running &&
+	    mirror->running->live->is_sync_known)
 		return;
 	problem = cause_of(merge, finding, mirror) ?: own_problem(merge, node, finding);
-	problem_add(problem, "lvs", doc_text(finding, "lv"));
-	DOC_EACH(lv, doc_get(finding, "more"))
-		problem_add(problem, "lvs", doc_string(lv));
+	problem_add(problem, SUBJECT_LVS, finding->lv ?: "");
+	EACH_OF(lv, &finding->more_lvs, item)
+		problem_add(problem, SUBJECT_LVS, *lv);
 }
 
 void merge_findings(struct merge *merge)
 {
-	DOC_EACH_MEMBER(report, merge->reports)
-		DOC_EACH(finding, doc_get(report, "findings"))
-			finding_assign(merge, DOC_KEY(report), finding);
+	EACH_REPORTER(node, merge)
+		EACH_OF(finding, node->report, finding)
+			finding_assign(merge, node->name, finding);
 }

@@ -1,37 +1,41 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* merge_nodes.c - the nodes, and why some have sent no report. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/daemon/pacemaker.h"
 #include "lib/report/overview/merge.h"
+#include "lib/report/survival.h"
 
 #define OLD_MS 10000U	/* the age of a report is shown from here on, or if it is a stand-in */
 
 static const struct absence {
-	const char *word, *state;
+	const char *word;
+	enum node_state state;
 	enum finding_id id;
 	const char *reason, *advice;
 } absences[] = {
-	{ "invalid", "unknown", FINDING_NODE_UNKNOWN, "clvmd sent no usable report",
+	{ "invalid", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, "clvmd sent no usable report",
 	  "run cmirrorctl health there, and see journalctl -u clvmd" },
-	{ "silent", "unknown", FINDING_NODE_UNKNOWN, "no answer", NULL },
-	{ "slow", "unknown", FINDING_NODE_UNKNOWN, "too busy to report in time",
+	{ "silent", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, "no answer", NULL },
+	{ "slow", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, "too busy to report in time",
 	  "ask again; if this lasts, check the load of that node" },
-	{ "late", "unknown", FINDING_NODE_UNKNOWN, "its report was not read in time",
+	{ "late", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, "its report was not read in time",
 	  "ask on a node that is less busy" },
-	{ "busy", "unknown", FINDING_DAEMON_SILENT, "clvmd is busy or hangs",
+	{ "busy", NODE_UNKNOWN, FINDING_DAEMON_SILENT, "clvmd is busy or hangs",
 	  "ask on another node; if this lasts, run cmirrorctl doctor on this one" },
-	{ "refused", "unknown", FINDING_NODE_UNKNOWN, "clvmd is from an incompatible release",
+	{ "refused", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, "clvmd is from an incompatible release",
 	  "upgrade the node with the older release, or stop its cmirrord and clvmd" },
-	{ "stopped", "unknown", FINDING_DAEMON_DOWN, "clvmd is not running", NULL },
-	{ "no-quorum", "unknown", FINDING_NO_QUORUM, "waits for quorum", NO_QUORUM_AT_BOOT_ADVICE },
-	{ "lost", "unknown", FINDING_NODE_LOST, "left the cluster, awaiting fencing", NULL },
-	{ "apart", "unknown", FINDING_NODE_UNKNOWN, "outside this partition",
+	{ "stopped", NODE_UNKNOWN, FINDING_DAEMON_DOWN, "clvmd is not running", NULL },
+	{ "no-quorum", NODE_UNKNOWN, FINDING_NO_QUORUM, "waits for quorum",
+	  NO_QUORUM_AT_BOOT_ADVICE },
+	{ "lost", NODE_UNKNOWN, FINDING_NODE_LOST, "left the cluster, awaiting fencing", NULL },
+	{ "apart", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, "outside this partition",
 	  "start the node, or restore the cluster network" },
-	{ "own-standby", "unknown", FINDING_NODE_UNKNOWN, STANDBY_TEXT,
+	{ "own-standby", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, STANDBY_TEXT,
 	  "ask on another node, or " STANDBY_ADVICE },
-	{ "standby", "down", FINDING_NODE_DOWN, STANDBY_TEXT, STANDBY_ADVICE },
-	{ "off", "down", FINDING_NODE_DOWN, "not in the cluster", NULL },
+	{ "standby", NODE_DOWN, FINDING_NODE_DOWN, STANDBY_TEXT, STANDBY_ADVICE },
+	{ "off", NODE_DOWN, FINDING_NODE_DOWN, "not in the cluster", NULL },
 };
 
 static const struct absence *absence_find(const char *word)
@@ -42,72 +46,95 @@ static const struct absence *absence_find(const char *word)
 	return absences;
 }
 
-static json_t *node_add(struct merge *merge, const json_t *named, const json_t *report)
+static struct view_node *node_add(struct merge *merge, const json_t *doc, uint64_t id,
+				  const char *name)
 {
-	json_t *node = doc_child(merge->nodes, merge_node_key(named, "id").text);
+	struct view_node *node = node_with_id(merge, id) ?: &merge->node[merge->node_count++];
+	size_t place = (size_t)(node - merge->node);
 
-	doc_copy(node, named, "id", "name", NULL);
-	doc_set_text(node, "state", "up");
-	doc_set(node, "reason", NULL);
-	doc_copy(node, report, "version", "quorate", NULL);
-	doc_set(node, "mirrors", json_incref(doc_get(report, "mirror_count")));
-	doc_set(node, "age_seconds", NULL);
-	if (report && (doc_is(named, "error", "slow") || doc_number(named, "age_ms") >= OLD_MS))
-		doc_set_number(node, "age_seconds", (doc_number(named, "age_ms") + 999) / 1000);
+	*node = (struct view_node){
+		.doc = doc, .name = name, .id = id,
+		.bit = place < SURVIVAL_NODES_MAX ? 1ULL << place : 0,
+	};
 	return node;
 }
 
-static void absent_add(struct merge *merge, const json_t *named, const char *word)
+static void absence_note(struct merge *merge, struct view_node *node, const char *word)
 {
 	const struct absence *absence = absence_find(word);
-	json_t *problem = problem_get(merge, absence->id, absence->word);
-	json_t *node = node_add(merge, named, NULL);
+	struct problem *problem = problem_get(merge, absence->id, absence->word);
 
-	doc_set_text(node, "state", absence->state);
-	doc_set_text(node, "reason", absence->reason);
-	merge->has_unknown |= doc_is(node, "state", "unknown");
-	problem_describe(problem, "nodes", absence->reason,
+	node->state = absence->state;
+	node->reason = absence->reason;
+	merge->has_unknown |= node->state == NODE_UNKNOWN;
+	problem_describe(merge, problem, SUBJECT_NODES, absence->reason,
 			 absence->advice ?: finding_advice(absence->id, NULL, "clvmd").text);
-	problem_add(problem, "nodes", doc_text(node, "name"));
-	if (!strcmp(word, "lost"))
-		doc_set(merge->causes, merge_node_key(node, "id").text, json_incref(problem));
+	problem_add(problem, SUBJECT_NODES, node->name);
+	if (absence->id == FINDING_NODE_LOST)
+		node->cause = problem;
 }
 
-/* By what the others know of a node that is not in clvmd's group. */
-static const char *outsider_word(const struct merge *merge, const char *id)
+static bool has_reported(const struct merge *merge, const char *name)
+{
+	EACH_REPORTER(node, merge)
+		if (!strcmp(node->name, name))
+			return true;
+	return false;
+}
+
+static void answer_take(struct merge *merge, const struct node_answer *answer, bool is_strict)
+{
+	bool is_stand_in = !strcmp(answer->error, "slow");
+	bool counts = answer->report && !(is_strict && is_stand_in) &&
+		      !has_reported(merge, answer->name);
+	struct view_node *node = node_add(merge, answer->doc, answer->id, answer->name);
+
+	if (!counts) {
+		absence_note(merge, node, answer->error);
+		return;
+	}
+	node->report = answer->report;
+	if (is_stand_in || answer->age_ms >= OLD_MS)
+		node->age_s = MAX(howmany(answer->age_ms, 1000), 1);
+	merge->has_unknown |= !node->report->has_mirror_count;
+}
+
+/* Tells by what the others know why a node is not in clvmd's group. */
+static const char *outsider_word(const struct merge *merge, uint64_t id)
 {
 	bool is_lost = false, is_quorate = false;
 
-	DOC_EACH_MEMBER(report, merge->reports) {
-		const json_t *peer = doc_get(doc_get(report, "peers"), id);
+	EACH_REPORTER(node, merge) {
+		const struct reported_peer *peer = report_peer(node->report, id);
 
-		if (doc_flag(peer, "member"))
-			return doc_flag(peer, "standby") ? "standby" : "stopped";
-		is_lost |= doc_flag(peer, "lost");
-		is_quorate |= doc_flag(report, "quorate");
+		if (peer && peer->is_member)
+			return peer->is_standby ? "standby" : "stopped";
+		is_lost |= peer && peer->is_lost;
+		is_quorate |= node->report->is_quorate;
 	}
 	if (!is_quorate)
 		return "apart";
 	return is_lost ? "lost" : "off";
 }
 
-void merge_nodes(struct merge *merge, const json_t *answers)
+void merge_nodes(struct merge *merge, const json_t *answers, bool is_strict)
 {
-	DOC_EACH(answer, answers) {
-		json_t *report = doc_get(answer, "report");
+	size_t count = json_array_size(answers), most = count;
+	struct node_answer *answer;
 
-		if (doc_number(report, "format") != OVERVIEW_REPORT_FORMAT ||
-		    !json_is_array(doc_get(report, "findings")) ||
-		    doc_get(merge->reports, doc_text(answer, "name"))) {
-			absent_add(merge, answer, doc_text(answer, "error"));
-			continue;
-		}
-		node_add(merge, answer, report);
-		doc_set(merge->reports, doc_text(answer, "name"), json_incref(report));
-		merge->has_unknown |= !doc_get(report, "mirror_count");
+	POOL_ARRAY(merge->mem, answer, count);
+	for (size_t i = 0; i < count; i++) {
+		answer[i] = node_answer_decode(merge->mem, json_array_get(answers, i));
+		most += answer[i].report ? answer[i].report->peer_count : 0;
 	}
-	DOC_EACH_MEMBER(report, merge->reports)
-		DOC_EACH_MEMBER(peer, doc_get(report, "peers"))
-			if (!doc_get(merge->nodes, DOC_KEY(peer)))
-				absent_add(merge, peer, outsider_word(merge, DOC_KEY(peer)));
+	merge->asker = count ? answer->name : "";
+	POOL_ARRAY(merge->mem, merge->node, most);
+	for (size_t i = 0; i < count; i++)
+		answer_take(merge, &answer[i], is_strict);
+	EACH_REPORTER(node, merge)
+		EACH_OF(peer, node->report, peer)
+			if (!node_with_id(merge, peer->id))
+				absence_note(merge,
+					     node_add(merge, peer->doc, peer->id, peer->name),
+					     outsider_word(merge, peer->id));
 }

@@ -6,192 +6,171 @@
 
 #include "lib/report/overview/merge.h"
 
-#define NAMES_SHOWN	4
-
-struct merge_key merge_key(const char *fmt, ...)
+static struct problem *problem_raise(struct merge *merge, const char *kind, const char *cause,
+				     enum severity severity)
 {
-	struct merge_key key;
-	va_list args;
+	struct merge_key key = merge_key("%s %s", kind, cause);
+	struct problem *problem = dm_hash_lookup(merge->problem_by_cause, key.text);
 
-	va_start(args, fmt);
-	(void)vsnprintf(key.text, sizeof(key.text), fmt, args);
-	va_end(args);
-	return key;
-}
-
-struct merge_key merge_node_key(const json_t *object, const char *key)
-{
-	return merge_key("%" PRIu64, doc_number(object, key));
-}
-
-static json_t *problem_raise(struct merge *merge, const char *kind, const char *cause,
-			     enum severity severity)
-{
-	json_t *problem = doc_child(merge->problems, merge_key("%s %s", kind, cause).text);
-
-	doc_set_text(problem, "kind", kind);
-	doc_set_number(problem, "severity", MAX(doc_number(problem, "severity"), severity));
+	if (!problem) {
+		*POOL_ARRAY(merge->mem, problem, 1) = (struct problem){
+			.kind = kind, .id = finding_of(kind), .snapshots = merge_set_new(merge),
+			.risks = merge_set_new(merge), .example = "",
+		};
+		for (enum subject subject = 0; subject < SUBJECT_END; subject++)
+			problem->names[subject] = merge_set_new(merge);
+		index_set(merge->problem_by_cause, key.text, problem);
+		*merge->problems_end = problem;
+		merge->problems_end = &problem->next;
+	}
+	problem->severity = MAX(problem->severity, severity);
 	return problem;
 }
 
-json_t *problem_get(struct merge *merge, enum finding_id id, const char *cause)
+struct problem *problem_get(struct merge *merge, enum finding_id id, const char *cause)
 {
 	return problem_raise(merge, finding_kind(id), cause, finding_severity(id));
 }
 
-json_t *problem_of_finding(struct merge *merge, const json_t *finding, const char *cause)
+struct problem *problem_of_finding(struct merge *merge, const struct reported_finding *finding,
+				   const char *cause)
 {
-	return problem_raise(merge, doc_text(finding, "kind"), cause,
-			     severity_of(doc_text(finding, "severity")));
+	return problem_raise(merge, finding->kind, cause, finding->severity);
 }
 
-json_t *problem_of_lv(struct merge *merge, enum finding_id id, const char *lv, const char *text,
-		      const char *advice)
+struct problem *problem_of_lv(struct merge *merge, enum finding_id id, const char *lv,
+			      const char *text, const char *advice)
 {
-	json_t *problem = problem_get(merge, id,
-				      merge_key("%.*s %s", (int)strcspn(lv, "/"), lv, text).text);
+	struct problem *problem = problem_get(merge, id,
+		merge_key("%.*s %s", (int)strcspn(lv, "/"), lv, text).text);
 
-	if (!doc_get(problem, "text") || strverscmp(lv, doc_text(problem, "example")) < 0) {
+	if (!problem->text || strverscmp(lv, problem->example) < 0) {
 		struct finding_advice usual = finding_advice(id, lv, NULL);
 
-		problem_describe(problem, "lvs", text, advice ?: usual.text);
-		doc_set_text(problem, "example", lv);
+		problem_describe(merge, problem, SUBJECT_LVS, text, advice ?: usual.text);
+		problem->example = lv;
 	}
-	problem_add(problem, "lvs", lv);
+	problem_add(problem, SUBJECT_LVS, lv);
 	return problem;
 }
 
-void problem_describe(json_t *problem, const char *subject, const char *text, const char *advice)
+void problem_describe(struct merge *merge, struct problem *problem, enum subject subject,
+		      const char *text, const char *advice)
 {
-	doc_set_text(problem, "subject", subject);
-	doc_set_text(problem, "text", text);
-	doc_set_text(problem, "advice", advice ?:
-		     finding_advice(finding_of(doc_text(problem, "kind")), NULL, NULL).text);
+	problem->subject = subject;
+	problem->text = merge_text(merge, "%s", text);
+	problem->advice = merge_text(merge, "%s", advice ?:
+				     finding_advice(problem->id, NULL, NULL).text);
 }
 
-void problem_add(json_t *problem, const char *set, const char *name)
+void problem_add(struct problem *problem, enum subject subject, const char *name)
 {
 	if (problem)
-		doc_set_add(doc_child(problem, set), name);
+		doc_set_add(problem->names[subject], name);
 }
+
+/* ---- words ---- */
 
 static const char *plural(size_t count)
 {
 	return count == 1 ? "" : "s";
 }
 
-static void text_compose(json_t *entry, const json_t *problem, const json_t *arrays)
+static const char *lv_text(struct merge *merge, const struct problem *problem)
 {
-	const json_t *lvs = doc_get(entry, "lvs");
-	struct doc_list nodes = doc_list(doc_get(entry, "nodes"), NAMES_SHOWN);
-	const char *text = doc_text(problem, "text");
-	json_auto_t *vgs = doc_sorted(doc_get(problem, "vgs"));
-	size_t snapshots = json_object_size(doc_get(problem, "snapshots"));
-	size_t count = json_array_size(lvs) - snapshots;
+	struct doc_list nodes = set_list(problem->names[SUBJECT_NODES], NAMES_SHOWN);
+	json_auto_t *arrays = doc_sorted(problem->names[SUBJECT_ARRAYS]);
 
-	if (doc_is(problem, "subject", "lvs")) {
-		doc_printf(entry, "text", "%s%s%s%s%s: %s", doc_list(lvs, 1).text,
-			   *nodes.text ? " on " : "", nodes.text,
-			   doc_get(entry, "array") ? ", array " : "", doc_text(entry, "array"),
-			   text);
-		return;
-	}
-	if (doc_is(problem, "subject", "arrays"))
-		doc_printf(entry, "text", "array%s %s: %s", plural(json_array_size(arrays)),
-			   doc_list(arrays, NAMES_SHOWN).text, text);
-	else if (doc_is(problem, "subject", "vgs"))
-		doc_printf(entry, "text", "VG%s %s: %s", plural(json_array_size(vgs)),
-			   doc_list(vgs, NAMES_SHOWN).text, text);
-	else
-		doc_printf(entry, "text", "%s: %s", nodes.text, text);
-	if (count)
-		doc_printf(entry, "text", "%s; affects %zu mirror%s", doc_text(entry, "text"),
-			   count, plural(count));
+	return merge_text(merge, "%s%s%s%s%s: %s", set_list(problem->names[SUBJECT_LVS], 1).text,
+			  *nodes.text ? " on " : "", nodes.text,
+			  json_array_size(arrays) ? ", array " : "",
+			  doc_string(json_array_get(arrays, 0)), problem->text);
+}
+
+static const char *other_text(struct merge *merge, const struct problem *problem)
+{
+	static const char *const nouns[] = { [SUBJECT_ARRAYS] = "array", [SUBJECT_VGS] = "VG" };
+	name_set *names = problem->names[problem->subject];
+	size_t snapshots = json_object_size(problem->snapshots);
+	size_t mirrors = json_object_size(problem->names[SUBJECT_LVS]) - snapshots;
+	const char *text = merge_text(merge, "%s: %s", set_list(names, NAMES_SHOWN).text,
+				      problem->text);
+
+	if (problem->subject != SUBJECT_NODES)
+		text = merge_text(merge, "%s%s %s", nouns[problem->subject],
+				  plural(json_object_size(names)), text);
+	if (mirrors)
+		text = merge_text(merge, "%s; affects %zu mirror%s", text, mirrors,
+				  plural(mirrors));
 	if (snapshots)
-		doc_printf(entry, "text", "%s%s %zu snapshot%s", doc_text(entry, "text"),
-			   count ? " and" : "; affects", snapshots, plural(snapshots));
+		text = merge_text(merge, "%s%s %zu snapshot%s", text,
+				  mirrors ? " and" : "; affects", snapshots, plural(snapshots));
+	return text;
 }
 
-/* What the problem is about. Its other names are causes or effects. */
-static void subject_add(json_t *entry, const json_t *problem)
+static void problem_word(struct merge *merge, struct problem *problem)
 {
-	const char *set = doc_get(problem, "subject") ? doc_text(problem, "subject") : "nodes";
-
-	doc_printf(entry, "subject", "%.*s", (int)strlen(set) - 1, set);
-	doc_set(entry, "names", doc_sorted(doc_get(problem, set)));
+	problem->text = problem->subject == SUBJECT_LVS ? lv_text(merge, problem) :
+							  other_text(merge, problem);
+	if (json_object_size(problem->names[SUBJECT_LVS]) > 1 && *problem->example &&
+	    strstr(problem->advice, problem->example))
+		problem->advice = merge_text(merge, "%s (likewise for the others)",
+					     problem->advice);
 }
 
-static json_t *entry_of(const json_t *problem)
+static const char *healthy_summary(struct merge *merge)
 {
-	json_auto_t *arrays = doc_sorted(doc_get(problem, "arrays"));
-	const char *advice = doc_text(problem, "advice"), *example = doc_text(problem, "example");
-	json_t *entry = json_object();
+	size_t mirrors = 0, assumed = 0;
+	const char *text;
 
-	doc_copy(entry, problem, "kind", "severity", "text", "advice", NULL);
-	doc_set_text(entry, "severity",
-		     severity_word((enum severity)doc_number(problem, "severity")));
-	doc_set_text(entry, "class",
-		     finding_class_word(finding_class(finding_of(doc_text(problem, "kind")))));
-	doc_set(entry, "array", json_incref(json_array_get(arrays, 0)));
-	doc_set(entry, "nodes", doc_sorted(doc_get(problem, "nodes")));
-	doc_set(entry, "lvs", doc_sorted(doc_get(problem, "lvs")));
-	if (doc_get(problem, "risks")) {
-		doc_set(entry, "risks", doc_sorted(doc_get(problem, "risks")));
-		doc_copy(entry, problem, "accepted", NULL);
+	EACH_OF(volume, &merge->mirrors, volume)
+		mirrors += volume->is_mirror;
+	EACH_OF(array, merge, array)
+		assumed += array->is_assumed;
+	text = merge_text(merge, "%zu node%s, %zu array%s, %zu mirror%s", merge->node_count,
+			  plural(merge->node_count), merge->array_count, plural(merge->array_count),
+			  mirrors, plural(mirrors));
+	if (assumed)
+		text = merge_text(merge, "%s; %zu array%s only assumed (cmirrorctl domain)", text,
+				  assumed, plural(assumed));
+	if (merge->unprotected)
+		text = merge_text(merge, "%s; %zu LV%s unmirrored or with an accepted risk", text,
+				  merge->unprotected, plural(merge->unprotected));
+	return text;
+}
+
+static void summarize(struct merge *merge)
+{
+	merge->summary = merge->ranked_count ? merge->ranked[0]->text : healthy_summary(merge);
+	if (merge->ranked_count > 1)
+		merge->summary = merge_text(merge, "%s (and %zu more)", merge->summary,
+					    merge->ranked_count - 1);
+	EACH_NODE_BY_ID(node, merge)
+		if (node->age_s)
+			merge->summary = merge_text(merge, "%s; %s is busy, and its report is %"
+						    PRIu64 " s old", merge->summary, node->name,
+						    node->age_s);
+}
+
+/* ---- order ---- */
+
+static void ranked_add(struct merge *merge, enum severity severity, bool of_lvs)
+{
+	EACH_PROBLEM(problem, merge)
+		if (problem->severity == severity && !problem_is_notice(problem) &&
+		    of_lvs == (problem->subject == SUBJECT_LVS))
+			merge->ranked[merge->ranked_count++] = problem;
+}
+
+void merge_problems(struct merge *merge)
+{
+	POOL_ARRAY(merge->mem, merge->ranked, dm_hash_get_num_entries(merge->problem_by_cause));
+	EACH_PROBLEM(problem, merge)
+		problem_word(merge, problem);
+	/* Within a severity, problems of nodes and arrays precede their effects on LVs. */
+	for (enum severity severity = SEVERITY_CRITICAL; severity != SEVERITY_OK; severity--) {
+		ranked_add(merge, severity, false);
+		ranked_add(merge, severity, true);
 	}
-	subject_add(entry, problem);
-	text_compose(entry, problem, arrays);
-	if (json_array_size(doc_get(entry, "lvs")) > 1 && *example && strstr(advice, example))
-		doc_printf(entry, "advice", "%s (likewise for the others)", advice);
-	return entry;
-}
-
-static void healthy_summarize(json_t *view)
-{
-	size_t nodes = json_array_size(doc_get(view, "nodes"));
-	size_t arrays = json_array_size(doc_get(view, "arrays"));
-	size_t mirrors = json_array_size(doc_get(view, "mirrors"));
-	size_t unprotected = doc_number(view, "unprotected"), uncertain = 0;
-
-	doc_printf(view, "summary", "%zu node%s, %zu array%s, %zu mirror%s", nodes, plural(nodes),
-		   arrays, plural(arrays), mirrors, plural(mirrors));
-	DOC_EACH(array, doc_get(view, "arrays"))
-		uncertain += doc_is(array, "basis", "unknown") ||
-			     doc_is(array, "basis", "presumed");
-	if (uncertain)
-		doc_printf(view, "summary", "%s; %zu array%s only assumed (cmirrorctl domain)",
-			   doc_text(view, "summary"), uncertain, plural(uncertain));
-	if (unprotected)
-		doc_printf(view, "summary", "%s; %zu LV%s unmirrored or with an accepted risk",
-			   doc_text(view, "summary"), unprotected, plural(unprotected));
-}
-
-void merge_problems(struct merge *merge, json_t *view)
-{
-	json_auto_t *in_order = json_object();
-	json_t *notices = doc_set(view, "notices", json_array());
-	const json_t *worst;
-	size_t count;
-
-	DOC_EACH_MEMBER(problem, merge->problems) {
-		if (doc_flag(problem, "accepted") || !doc_number(problem, "severity")) {
-			doc_append(notices, entry_of(problem));
-			continue;
-		}
-		/* Within a severity, problems of nodes and arrays precede their effects on LVs. */
-		doc_set(in_order, merge_key("%" PRIu64 " %d %zu",
-					    SEVERITY_CRITICAL - doc_number(problem, "severity"),
-					    doc_is(problem, "subject", "lvs"),
-					    json_object_size(in_order)).text, entry_of(problem));
-	}
-	count = json_object_size(in_order);
-	worst = json_array_get(doc_set(view, "problems", doc_sorted(in_order)), 0);
-	doc_set_text(view, "health", worst ? doc_text(worst, "severity") : "ok");
-	if (count > 1)
-		doc_printf(view, "summary", "%s (and %zu more)", doc_text(worst, "text"),
-			   count - 1);
-	else if (count)
-		doc_set_text(view, "summary", doc_text(worst, "text"));
-	else
-		healthy_summarize(view);
+	summarize(merge);
 }

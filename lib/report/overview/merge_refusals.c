@@ -6,52 +6,47 @@
 #define REFUSALS_LISTED	20U
 #define MASK_BITS	32U
 
-static bool is_on(const struct merge *merge, const json_t *leg, const json_t *array)
+static const char *obstacle_of(const struct volume *mirror, const struct view_array *array)
 {
-	DOC_EACH(pv, doc_get(leg, "pvs"))
-		if (doc_get(merge->pv_arrays, doc_string(pv)) == array)
-			return true;
-	return false;
-}
+	uint32_t chosen = 0, current = 0, images = 0, logs = 0;
 
-static const char *obstacle_of(const struct merge *merge, const json_t *source, const json_t *array)
-{
-	const json_t *mirror = doc_get(source, "entry"), *listed = doc_get(source, "listed");
-	uint32_t chosen = 0, current = 0, images = 0, all = 0;
+	EACH_OF(leg, mirror, leg) {
+		uint32_t bit = 1U << (size_t)(leg - mirror->leg) % MASK_BITS;
 
-	DOC_EACH(leg, doc_get(mirror, "legs")) {
-		uint32_t bit = 1U << leg_nr % MASK_BITS;
-
-		chosen |= is_on(merge, leg, array) ? bit : 0;
-		current |= doc_is(leg, "state", "current") ? bit : 0;
-		images |= doc_is(leg, "role", "log") ? 0 : bit;
-		all |= bit;
+		EACH_OF(pv, leg, pv)
+			chosen |= (*pv)->array == array ? bit : 0;
+		current |= leg->standing == STANDING_CURRENT ? bit : 0;
+		images |= leg->from->role == ROLE_LOG ? 0 : bit;
+		logs |= bit;
 	}
-	if (!chosen || !json_array_size(doc_get(mirror, "active_on")) ||
-	    doc_is(mirror, "health", "unknown"))
+	if (mirror->listed)
+		logs &= ~(uint32_t)mirror->listed->without_log;
+	if (!chosen || !mirror->running)
 		return NULL;
-	if (doc_is(mirror, "health", "no-quorum"))
+	switch (mirror->health) {
+	case LV_UNKNOWN:
+		return NULL;
+	case LV_NO_QUORUM:
 		return OBSTACLE_NO_QUORUM;
-	if (doc_is(mirror, "health", "stopped"))
+	case LV_STOPPED:
 		return OBSTACLE_STOPPED;
-	if (doc_is(mirror, "health", "node-lost"))
+	case LV_NODE_LOST:
 		return OBSTACLE_NODE_LOST;
-	return leg_offline_obstacle(current & ~chosen, images,
-				    all & ~(uint32_t)doc_number(listed, "without_log"));
+	default:
+		return leg_offline_obstacle(current & ~chosen, images, logs);
+	}
 }
 
 void merge_refusals(struct merge *merge)
 {
-	DOC_EACH_MEMBER(array, merge->arrays) {
-		json_t *refusals = doc_set(array, "offline_refusals", json_array());
+	EACH_OF(array, merge, array) {
+		array->refusals = doc_append(merge->sets, json_array());
+		EACH_NAMED(mirror, &merge->mirrors) {
+			const char *obstacle = obstacle_of(mirror, array);
 
-		DOC_EACH_MEMBER(source, doc_get(merge->sources, "mirrors")) {
-			const char *obstacle = json_array_size(refusals) < REFUSALS_LISTED ?
-					       obstacle_of(merge, source, array) : NULL;
-
-			if (obstacle)
-				doc_append(refusals, json_sprintf("%s: %s", DOC_KEY(source),
-								  obstacle));
+			if (obstacle && json_array_size(array->refusals) < REFUSALS_LISTED)
+				doc_append(array->refusals,
+					   json_sprintf("%s: %s", mirror->name, obstacle));
 		}
 	}
 }

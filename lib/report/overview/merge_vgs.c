@@ -4,152 +4,164 @@
 
 #include "lib/report/overview/merge.h"
 
-#define NAMES_SHOWN	4
-
-void merge_newest_vgs(json_t *newest, const json_t *report)
+/* Of equally new descriptions, the first stays. */
+static void vg_take(struct merge *merge, const struct reported_vg *vg)
 {
-	DOC_EACH_MEMBER(vg, doc_get(report, "vgs"))
-		if (doc_number(vg, "seqno") > doc_number(doc_get(newest, DOC_KEY(vg)), "seqno"))
-			doc_set(newest, DOC_KEY(vg), json_incref(vg));
+	EACH_OF(known, merge, vg) {
+		if (strcmp((*known)->uuid, vg->uuid) != 0)
+			continue;
+		if (vg->seqno > (*known)->seqno)
+			*known = vg;
+		return;
+	}
+	if (vg->seqno)
+		merge->vg[merge->vg_count++] = vg;
 }
 
-/* For the VG @name, or with NULL for any. It is empty unless Pacemaker has a resource for it. */
-static struct merge_key resource_advice(const struct merge *merge, const char *name)
+/* Returns NULL unless Pacemaker has a resource for the VG @name, or with NULL for any VG. */
+static const char *resource_advice(struct merge *merge, const char *name)
 {
-	json_auto_t *ids = json_object();
-	json_auto_t *sorted = NULL;
+	name_set *ids = merge_set_new(merge);
 
-	DOC_EACH_MEMBER(report, merge->reports)
-		DOC_EACH_MEMBER(of_vg, doc_get(doc_get(report, "setup"), "resources"))
-			if (!name || !strcmp(name, DOC_KEY(of_vg)))
-				(void)json_object_update(ids, of_vg);
-	sorted = doc_sorted(ids);
-	if (!json_array_size(sorted))
-		return (struct merge_key){ "" };
-	return merge_key("let Pacemaker start %s: check pcs status, and enable the resource or its "
-			 "group if it is disabled", doc_list(sorted, NAMES_SHOWN).text);
+	EACH_REPORTER(node, merge)
+		EACH_OF(vg, node->report, resource_vg)
+			if (!name || !strcmp(name, vg->name))
+				(void)json_object_update(ids, vg->ids);
+	if (!json_object_size(ids))
+		return NULL;
+	return merge_text(merge, "let Pacemaker start %s: check pcs status, and enable the "
+			  "resource or its group if it is disabled",
+			  set_list(ids, NAMES_SHOWN).text);
 }
 
 /* After a power failure, for example, nothing may have started, and so nothing can fail. */
 static void no_vg_report(struct merge *merge)
 {
-	struct merge_key advice = resource_advice(merge, NULL);
+	EACH_REPORTER(node, merge) {
+		struct problem *problem;
 
-	if (json_object_size(merge->vgs) || merge->has_unknown)
-		return;
-	DOC_EACH_MEMBER(report, merge->reports) {
-		json_t *problem;
-
-		if (!doc_flag(report, "lists_all_vgs"))
+		if (!node->report->lists_all_vgs)
 			continue;
 		problem = problem_get(merge, FINDING_NO_VG, "");
-		problem_describe(problem, "nodes", "no shared VG is started",
-				 *advice.text ? advice.text : NULL);
-		problem_add(problem, "nodes", DOC_KEY(report));
+		problem_describe(merge, problem, SUBJECT_NODES, "no shared VG is started",
+				 resource_advice(merge, NULL));
+		problem_add(problem, SUBJECT_NODES, node->name);
 	}
 }
 
 /* Is the newest that any node knows of this VG its removal or export? */
 static bool has_ended(const struct merge *merge, const char *uuid)
 {
-	const json_t *newest = NULL;
+	const struct known_vg *newest = NULL;
 
-	DOC_EACH_MEMBER(report, merge->reports) {
-		const json_t *vg = doc_get(doc_get(report, "shared_vgs"), uuid);
-
-		if (vg && (!newest || doc_number(vg, "age_ms") < doc_number(newest, "age_ms")))
-			newest = vg;
-	}
-	return !doc_get(newest, "name");
+	EACH_REPORTER(node, merge)
+		EACH_OF(vg, node->report, known_vg)
+			if (!strcmp(vg->uuid, uuid) && (!newest || vg->age_ms < newest->age_ms))
+				newest = vg;
+	return !newest || !newest->name;
 }
 
-/* The names of the @unseen PVs that work in @report, and that the newest metadata still has. */
-static json_t *working_pvs(const struct merge *merge, const json_t *report, const char *uuid,
-			   json_t *unseen)
+/* Returns the names of the PVs that @vg lacks, that work in @report, and that the VG still has. */
+static json_t *working_pvs(const struct merge *merge, const struct node_report *report,
+			   const struct known_vg *vg)
 {
-	const json_t *pvs = doc_get(doc_get(doc_get(report, "vgs"), uuid), "pvs");
 	json_t *names = json_array();
 
-	DOC_EACH_MEMBER(id, unseen) {
-		const json_t *newest = doc_get(doc_get(doc_get(merge->vgs, uuid), "pvs"),
-					       DOC_KEY(id));
-		const json_t *pv = doc_get(pvs, DOC_KEY(id));
+	DOC_EACH_MEMBER(id, vg->unseen) {
+		const char *uuid = DOC_KEY(id);
+		const struct reported_pv *newest = vg_pv(vg_with_uuid(merge, vg->uuid), uuid);
+		const struct reported_pv *pv = vg_pv(report_vg(report, vg->uuid), uuid);
 
-		if (newest && !doc_flag(newest, "offline") && doc_is(pv, "reach", "ok"))
-			doc_append(names, json_incref(doc_get(pv, "device") ?: id));
+		if (newest && !newest->is_offline && pv && pv->reach == REACH_OK)
+			doc_append(names, json_string(pv->device ?: pv->uuid));
 	}
 	return names;
 }
 
 /* A PV that no node sees is the problem of its array. */
-static void unseen_judge(struct merge *merge, const char *node, const char *uuid, const json_t *vg)
+static void unseen_judge(struct merge *merge, const char *node, const struct known_vg *vg)
 {
-	DOC_EACH_MEMBER(report, merge->reports) {
-		json_auto_t *names = working_pvs(merge, report, uuid, doc_get(vg, "unseen"));
-		struct merge_key text;
-		json_t *problem;
+	EACH_REPORTER(other, merge) {
+		json_auto_t *names = working_pvs(merge, other->report, vg);
+		struct problem *problem;
+		const char *text;
 
 		if (!json_array_size(names))
 			continue;
-		text = merge_key("VG %s lacks the PV%s that %s sees as %s", doc_text(vg, "name"),
-				 json_array_size(names) > 1 ? "s" : "", DOC_KEY(report),
-				 doc_list(names, NAMES_SHOWN).text);
-		problem = problem_get(merge, FINDING_VG_MISSING, text.text);
-		problem_describe(problem, "nodes", text.text,
+		text = merge_text(merge, "VG %s lacks the PV%s that %s sees as %s", vg->name,
+				  json_array_size(names) > 1 ? "s" : "", other->name,
+				  doc_list(names, NAMES_SHOWN).text);
+		problem = problem_get(merge, FINDING_VG_MISSING, text);
+		problem_describe(merge, problem, SUBJECT_NODES, text,
 				 "before the VG starts there, restore the storage paths, or the "
 				 "entries in the devices file (lvm lvmdevices --adddev)");
-		problem_add(problem, "nodes", node);
+		problem_add(problem, SUBJECT_NODES, node);
 		return;
 	}
 }
 
-/* @vg is in the list of @node, which has not started it. */
-static void unstarted_judge(struct merge *merge, const char *node, const char *uuid,
-			    const json_t *vg)
+static void missing_report(struct merge *merge, const char *node, const char *name)
 {
-	bool is_started = doc_get(merge->vgs, uuid);
-	const char *name = doc_text(vg, "name");
-	struct merge_key advice = resource_advice(merge, name);
-	json_t *problem;
+	struct problem *problem = problem_get(merge, FINDING_VG_MISSING, name);
+	const char *start = resource_advice(merge, name);
 
-	if (!*name || (!is_started && has_ended(merge, uuid)))
-		return;
-	if (doc_flag(vg, "missing")) {
-		problem = problem_get(merge, FINDING_VG_MISSING, name);
-		problem_describe(problem, "nodes",
-				 merge_key("no PV of VG %s is visible", name).text,
-				 *advice.text ?
-				 merge_key("restore its storage, and %s; if the VG is gone for "
-					   "good: cmirrorctl dismiss %s", advice.text, name).text :
+	problem_describe(merge, problem, SUBJECT_NODES,
+			 merge_key("no PV of VG %s is visible", name).text,
+			 start ? merge_key("restore its storage, and %s; if the VG is gone for "
+					   "good: cmirrorctl dismiss %s", start, name).text :
 				 finding_advice(FINDING_VG_MISSING, name, NULL).text);
-		problem_add(problem, "nodes", node);
-	} else if (is_started) {
-		unseen_judge(merge, node, uuid, vg);
-	} else {
-		problem = problem_get(merge, FINDING_VG_STOPPED, advice.text);
-		problem_describe(problem, "vgs", "not started on any node",
-				 *advice.text ? advice.text : NULL);
-		problem_add(problem, "vgs", name);
-	}
+	problem_add(problem, SUBJECT_NODES, node);
+}
+
+static void stopped_report(struct merge *merge, const char *name)
+{
+	const char *start = resource_advice(merge, name);
+	struct problem *problem = problem_get(merge, FINDING_VG_STOPPED, start ?: "");
+
+	problem_describe(merge, problem, SUBJECT_VGS, "not started on any node", start);
+	problem_add(problem, SUBJECT_VGS, name);
+}
+
+/* @vg is in the list of @node, which has not started it. */
+static void unstarted_judge(struct merge *merge, const char *node, const struct known_vg *vg)
+{
+	bool is_started = vg_with_uuid(merge, vg->uuid);
+
+	if (!vg->name || !*vg->name || (!is_started && has_ended(merge, vg->uuid)))
+		return;
+	if (vg->is_missing)
+		missing_report(merge, node, vg->name);
+	else if (is_started)
+		unseen_judge(merge, node, vg);
+	else
+		stopped_report(merge, vg->name);
 }
 
 static void unstarted_report(struct merge *merge)
 {
-	if (!json_object_size(merge->vgs) || merge->has_unknown)
-		return;
-	DOC_EACH_MEMBER(report, merge->reports)
-		if (!doc_flag(report, "lists_all_vgs"))
+	EACH_REPORTER(node, merge)
+		if (!node->report->lists_all_vgs)
 			return;
-	DOC_EACH_MEMBER(report, merge->reports)
-		DOC_EACH_MEMBER(vg, doc_get(report, "shared_vgs"))
-			if (!doc_get(doc_get(report, "vgs"), DOC_KEY(vg)))
-				unstarted_judge(merge, DOC_KEY(report), DOC_KEY(vg), vg);
+	EACH_REPORTER(node, merge)
+		EACH_OF(vg, node->report, known_vg)
+			if (!report_vg(node->report, vg->uuid))
+				unstarted_judge(merge, node->name, vg);
 }
 
 void merge_vgs(struct merge *merge)
 {
-	DOC_EACH_MEMBER(report, merge->reports)
-		merge_newest_vgs(merge->vgs, report);
-	no_vg_report(merge);
-	unstarted_report(merge);
+	size_t most = 0;
+
+	EACH_REPORTER(node, merge)
+		most += node->report->vg_count;
+	POOL_ARRAY(merge->mem, merge->vg, most);
+	EACH_REPORTER(node, merge)
+		EACH_OF(vg, node->report, vg)
+			vg_take(merge, vg);
+	if (merge->has_unknown)
+		return;
+	if (merge->vg_count)
+		unstarted_report(merge);
+	else
+		no_vg_report(merge);
 }

@@ -1,284 +1,234 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* merge_volumes.c - each mirror, move and snapshot once, from the node with the worst health. */
 #include <string.h>
-#include <sys/param.h>
 
 #include "lib/report/overview/merge.h"
 #include "lib/report/snapshots.h"
 
 /* Higher is worse. "unknown" is 0, because any other node knows more. */
-static unsigned int rank_of(const json_t *lv)
+static unsigned int rank_of(const struct reported_lv *lv)
 {
-	const json_t *live = doc_get(lv, "live");
 	unsigned int rank = 0;
 
 	for (enum report_health health = 0; health <= REPORT_HEALTH_NO_QUORUM; health++)
-		if (doc_is(live, "health", report_health_word(health)))
+		if (!strcmp(lv->live->health, report_health_word(health)))
 			rank = health + 1;
 	for (enum snapshot_health health = 0; health < SNAPSHOT_HEALTH_UNKNOWN; health++)
-		if (doc_is(live, "health", report_snapshot_health_word(health)))
+		if (!strcmp(lv->live->health, report_snapshot_health_word(health)))
 			rank = health + 1;
 	rank *= LEGS_MAX + 1;
-	DOC_EACH(leg, doc_get(lv, "legs"))
-		rank += doc_is(leg, "state", "failed");
+	EACH_OF(leg, lv, leg)
+		rank += leg->state && leg_standing_of(leg->state) == STANDING_FAILED;
 	return rank;
 }
 
-static bool has_newest_metadata(const struct merge *merge, const json_t *report, const json_t *lv)
+static const struct reported_lvs *lvs_of(const struct merge *merge, const struct volumes *volumes,
+					 const struct view_node *node)
 {
-	const json_t *vg = doc_get(doc_get(report, "vgs"), doc_text(lv, "vg"));
-
-	return vg && vg == doc_get(merge->vgs, doc_text(lv, "vg"));
+	return volumes == &merge->mirrors ? &node->report->mirrors : &node->report->snapshots;
 }
 
-/* The most recent read of an inactive mirror's log, by any node. */
-static json_t *newest_log(const struct merge *merge, const char *uuid)
+static void sighting_take(struct merge *merge, struct volumes *volumes,
+			  const struct view_node *node, const struct reported_lv *lv)
 {
-	json_t *newest = NULL;
+	const struct reported_vg *vg = report_vg(node->report, lv->vg_uuid);
+	bool is_newest = vg && vg == vg_with_uuid(merge, lv->vg_uuid);
+	struct volume *volume;
 
-	DOC_EACH_MEMBER(report, merge->reports) {
-		json_t *log = doc_get(doc_get(doc_get(report, "mirrors"), uuid), "log");
-
-		if (log && (!newest || doc_number(log, "age_ms") < doc_number(newest, "age_ms")))
-			newest = log;
+	if (!is_newest && !lv->live)
+		return;
+	volume = dm_hash_lookup(volumes->by_uuid, lv->uuid);
+	if (!volume) {
+		volume = &volumes->volume[volumes->volume_count++];
+		*volume = (struct volume){ .uuid = lv->uuid, .nodes = merge_set_new(merge) };
+		index_set(volumes->by_uuid, lv->uuid, volume);
 	}
-	return newest;
-}
-
-/* UUID -> { listed, running, nodes }: the LVs that run anywhere or are in the newest metadata. */
-static json_t *sightings_collect(const struct merge *merge, const char *kind)
-{
-	json_t *all = json_object();
-
-	DOC_EACH_MEMBER(report, merge->reports) {
-		DOC_EACH_MEMBER(lv, doc_get(report, kind)) {
-			json_t *seen, *running;
-
-			if (has_newest_metadata(merge, report, lv))
-				doc_set(doc_child(all, DOC_KEY(lv)), "listed", json_incref(lv));
-			if (!doc_get(lv, "live"))
-				continue;
-			seen = doc_child(all, DOC_KEY(lv));
-			running = doc_get(seen, "running");
-			doc_set_add(doc_child(seen, "nodes"), DOC_KEY(report));
-			if (!running || rank_of(lv) > rank_of(running))
-				doc_set(seen, "running", json_incref(lv));
-		}
+	if (is_newest) {
+		volume->listed = lv;
+		volume->vg = vg;
 	}
-	return all;
+	if (!lv->live)
+		return;
+	doc_set_add(volume->nodes, node->name);
+	volume->active_on |= node->bit;
+	volume->held_on |= lv->live->is_cut_off ? node->bit : 0;
+	if (!volume->running || rank_of(lv) > rank_of(volume->running))
+		volume->running = lv;
 }
 
-struct volume {
-	const char *uuid, *health;
-	const json_t *seen, *lv, *listed, *live;
-	json_t *nodes;
-};
-
-static struct volume volume_of(const struct merge *merge, const char *uuid, const json_t *seen)
+/* A node with older metadata may still be the one that has read the log or the store last. */
+static void reads_take(struct volumes *volumes, const struct view_node *node,
+		       const struct reported_lv *lv)
 {
-	struct volume volume = {
-		.uuid = uuid, .health = merge->has_unknown ? "unknown" : "inactive",
-		.lv = doc_get(seen, "running") ?: doc_get(seen, "listed"),
-		.seen = seen, .listed = doc_get(seen, "listed"), .nodes = doc_get(seen, "nodes"),
-	};
+	struct volume *volume = lv->log || lv->is_invalid ?
+				dm_hash_lookup(volumes->by_uuid, lv->uuid) : NULL;
 
-	volume.live = doc_get(volume.lv, "live");
-	if (volume.live)
-		volume.health = doc_text(volume.live, "health");
-	return volume;
+	if (!volume)
+		return;
+	volume->is_invalid |= lv->is_invalid;
+	if (!lv->log)
+		return;
+	volume->unwitnessed_on |= lv->log->is_unwitnessed ? node->bit : 0;
+	if (!volume->log || lv->log->age_ms < volume->log->age_ms)
+		volume->log = lv->log;
 }
 
-static json_t *entry_add(json_t *by_name, const struct volume *volume)
+static void health_set(struct volume *volume, const char *word)
 {
-	const char *name = doc_text(volume->lv, "name");
-	json_t *entry = doc_child(by_name, merge_key("%s %s", name, volume->uuid).text);
-
-	doc_set_text(entry, "name", name);
-	doc_set_text(entry, "uuid", volume->uuid);
-	doc_set(entry, "active_on", doc_sorted(volume->nodes));
-	return entry;
+	volume->health_word = word;
+	volume->health = lv_health_of(word);
 }
 
-static json_t *array_name(const struct merge *merge, const json_t *pv)
+static void volumes_collect(struct merge *merge, struct volumes *volumes)
 {
-	return json_incref(doc_get(doc_get(merge->pv_arrays, doc_string(pv)), "name"));
-}
+	size_t most = 0;
 
-/* A leg can span PVs and arrays, and counts once in each array. */
-static void leg_count(struct merge *merge, const json_t *leg, json_t *mirror_arrays)
-{
-	json_auto_t *arrays = json_object();
-
-	DOC_EACH(pv, doc_get(leg, "pvs")) {
-		json_t *array = doc_get(merge->pv_arrays, doc_string(pv));
-
-		if (array)
-			doc_set(arrays, doc_text(array, "selector"), json_incref(array));
+	EACH_REPORTER(node, merge)
+		most += lvs_of(merge, volumes, node)->lv_count;
+	POOL_ARRAY(merge->mem, volumes->volume, most);
+	volumes->by_uuid = index_new(most);
+	volumes->by_name = index_new(most);
+	EACH_REPORTER(node, merge)
+		EACH_OF(lv, lvs_of(merge, volumes, node), lv)
+			sighting_take(merge, volumes, node, lv);
+	EACH_REPORTER(node, merge)
+		EACH_OF(lv, lvs_of(merge, volumes, node), lv)
+			reads_take(volumes, node, lv);
+	EACH_OF(volume, volumes, volume) {
+		volume->lv = volume->running ?: volume->listed;
+		volume->name = volume->lv->name;
+		if (volume->running)
+			health_set(volume, volume->running->live->health);
+		else
+			health_set(volume, merge->has_unknown ? "unknown" : "inactive");
+		if (volume->health != LV_INACTIVE)
+			volume->log = NULL;
 	}
-	DOC_EACH_MEMBER(array, arrays)
-		doc_count(doc_get(array, "legs"), doc_text(leg, "state"));
-	(void)json_object_update(mirror_arrays, arrays);
 }
 
-static json_t *legs_list(struct merge *merge, const struct volume *volume, uint64_t behind)
+/* ---- mirrors ---- */
+
+static bool has_array(const struct view_leg *leg, size_t pv_count, const struct view_array *array)
 {
-	const char *stateless = volume->live ? "unknown" : volume->health;
-	json_auto_t *arrays = json_object();
-	json_t *legs = json_array();
-
-	DOC_EACH(from, doc_get(volume->lv, "legs")) {
-		json_t *leg = doc_append(legs, json_object());
-
-		doc_copy(leg, from, "index", "role", "pvs", "state", NULL);
-		doc_set(leg, "array", array_name(merge, json_array_get(doc_get(leg, "pvs"), 0)));
-		if (!doc_get(leg, "state"))
-			doc_set_text(leg, "state", behind & 1 ? "stale" : stateless);
-		behind >>= 1;
-		leg_count(merge, leg, arrays);
-	}
-	DOC_EACH_MEMBER(array, arrays)
-		doc_count(array, "mirrors");
-	return legs;
-}
-
-static void source_keep(struct merge *merge, const char *kind, json_t *entry,
-			const struct volume *volume, json_t *log)
-{
-	json_t *source = doc_child(doc_child(merge->sources, kind), doc_text(entry, "name"));
-
-	doc_copy(source, volume->seen, "listed", "running", NULL);
-	doc_set(entry, "risks", NULL);
-	doc_set(source, "entry", json_incref(entry));
-	doc_set(source, "log", json_incref(log));
-}
-
-static void log_judge(struct merge *merge, const char *name, const json_t *listed,
-		      const json_t *log)
-{
-	const char *text = NULL, *advice = NULL;
-
-	if (doc_flag(listed, "unfinished")) {
-		text = "cannot be activated until its creation or resync is finished";
-		advice = "if that command was interrupted, run lvchange --resync";
-	} else if (doc_flag(listed, "core_log")) {
-		text = "inactive with a core log, so only one leg counts as current";
-		advice = "activate it, or give it a log on disk with lvconvert --mirrorlog";
-	} else if (doc_is(log, "fault", "unreadable")) {
-		text = "inactive, with a log that cannot be read";
-		advice = "check the kernel log for errors on its PVs, and activate it";
-	} else if (doc_number(log, "behind")) {
-		text = "inactive, with a leg that is not fully copied";
-	} else if (doc_get(log, "fault")) {
-		text = "inactive, with regions that are not in sync";
-	}
-	if (text)
-		problem_of_lv(merge, FINDING_INACTIVE_UNSYNCED, name, text, advice);
-}
-
-static void mirror_add(struct merge *merge, json_t *mirrors, const struct volume *volume)
-{
-	json_t *mirror = entry_add(mirrors, volume);
-	json_t *log = strcmp(volume->health, "inactive") ? NULL : newest_log(merge, volume->uuid);
-
-	doc_copy(mirror, volume->lv, "size_bytes", NULL);
-	doc_set_text(mirror, "health", volume->health);
-	doc_set(mirror, "exclusive", json_boolean(doc_flag(volume->live, "exclusive")));
-	doc_copy(mirror, volume->live, "sync_percent", "bytes_per_second", "left_seconds",
-		 "map", NULL);
-	doc_set(mirror, "legs", legs_list(merge, volume, doc_number(log, "behind")));
-	doc_copy(mirror, volume->listed, "scrub", NULL);
-	doc_set(merge->mirrors, doc_text(mirror, "name"), json_incref(mirror));
-	if (doc_is(mirror, "health", "inactive"))
-		log_judge(merge, doc_text(mirror, "name"), volume->listed, log);
-	source_keep(merge, "mirrors", mirror, volume, log);
-}
-
-static const char *move_state(const struct volume *volume, const json_t *plan)
-{
-	if (!volume->live || !strcmp(volume->health, "unknown") ||
-	    !strcmp(volume->health, "paused"))
-		return volume->health;
-	if (!doc_get(plan, "to"))
-		return "aborting";
-	return strcmp(volume->health, "resyncing") ? "waiting" : "copying";
-}
-
-static void move_add(struct merge *merge, json_t *moves, const struct volume *volume)
-{
-	const json_t *plan = doc_get(volume->listed, "move");
-	uint64_t size = doc_number(plan, "size_bytes");
-	uint64_t done = size - MIN(size, doc_number(volume->live, "left_bytes"));
-	json_t *move = entry_add(moves, volume);
-
-	doc_set(move, "from", array_name(merge, doc_get(plan, "from")));
-	doc_set(move, "to", array_name(merge, doc_get(plan, "to")));
-	doc_set_number(move, "size_bytes", size);
-	doc_set_text(move, "state", move_state(volume, plan));
-	doc_set(move, "percent", size && doc_get(volume->live, "sync_percent") ?
-		json_real((int)(10000 * (double)done / (double)size) / 100.0) : NULL);
-	doc_copy(move, volume->live, "left_seconds", NULL);
-	if (doc_is(move, "state", "inactive"))
-		problem_of_lv(merge, FINDING_MOVE_STOPPED, doc_text(move, "name"),
-			      "inactive, with an unfinished move", NULL);
-}
-
-/* The node that ran it last may be the only one that has read its store since. */
-static bool is_invalid(const struct merge *merge, const char *uuid)
-{
-	DOC_EACH_MEMBER(report, merge->reports)
-		if (doc_flag(doc_get(doc_get(report, "snapshots"), uuid), "invalid"))
+	for (size_t i = 0; i < pv_count; i++)
+		if (leg->pv[i]->array == array)
 			return true;
 	return false;
 }
 
-static void snapshot_add(struct merge *merge, json_t *snapshots, const struct volume *volume)
+/* A leg can span PVs and arrays. It counts once in each array, and so does its mirror. */
+static void leg_count(const struct volume *mirror, const struct view_leg *leg)
 {
-	json_t *snapshot = entry_add(snapshots, volume);
+	for (size_t i = 0; i < leg->pv_count; i++) {
+		struct view_array *array = leg->pv[i]->array;
+		bool is_first = true;
 
-	doc_copy(snapshot, volume->lv, "origin", "store_bytes", "merging", "mirrored", NULL);
-	doc_set_text(snapshot, "health", volume->health);
-	doc_copy(snapshot, volume->live, "used_percent", NULL);
-	doc_set(merge->stores, doc_text(snapshot, "name"),
-		json_incref(doc_get(volume->listed, "pvs")));
-	source_keep(merge, "snapshots", snapshot, volume, NULL);
-	if (volume->live || !is_invalid(merge, volume->uuid))
-		return;
-	doc_set_text(snapshot, "health", "invalid");
-	problem_of_lv(merge, FINDING_SNAPSHOT_INVALID, doc_text(snapshot, "name"),
-		      "the snapshot is invalid", NULL);
+		if (has_array(leg, i, array))
+			continue;
+		doc_count(array->leg_counts, leg->state);
+		array->leg_standings |= 1U << leg->standing;
+		for (const struct view_leg *earlier = mirror->leg; earlier < leg; earlier++)
+			is_first &= !has_array(earlier, earlier->pv_count, array);
+		array->mirror_count += is_first;
+	}
+}
+
+static void legs_add(struct merge *merge, struct volume *mirror)
+{
+	const char *stateless = mirror->running ? "unknown" : mirror->health_word;
+	uint64_t behind = mirror->log ? mirror->log->behind : 0;
+
+	POOL_ARRAY(merge->mem, mirror->leg, mirror->lv->leg_count);
+	EACH_OF(from, mirror->lv, leg) {
+		struct view_leg *leg = &mirror->leg[mirror->leg_count++];
+
+		leg->from = from;
+		leg->state = from->state ?: behind & 1 ? "stale" : stateless;
+		leg->standing = leg_standing_of(leg->state);
+		POOL_ARRAY(merge->mem, leg->pv, from->pvs.item_count);
+		EACH_OF(uuid, &from->pvs, item)
+			if (pv_with_uuid(merge, *uuid))
+				leg->pv[leg->pv_count++] = pv_with_uuid(merge, *uuid);
+		leg_count(mirror, leg);
+		behind >>= 1;
+	}
+}
+
+static void inactive_judge(struct merge *merge, const struct volume *mirror)
+{
+	const struct reported_lv *lv = mirror->listed ?: &(struct reported_lv){};
+	const struct reported_log *log = mirror->log ?: &(struct reported_log){};
+	const char *text = NULL, *advice = NULL;
+
+	if (lv->is_unfinished) {
+		text = "cannot be activated until its creation or resync is finished";
+		advice = "if that command was interrupted, run lvchange --resync";
+	} else if (lv->has_core_log) {
+		text = "inactive with a core log, so only one leg counts as current";
+		advice = "activate it, or give it a log on disk with lvconvert --mirrorlog";
+	} else if (log->is_unreadable) {
+		text = "inactive, with a log that cannot be read";
+		advice = "check the kernel log for errors on its PVs, and activate it";
+	} else if (log->behind) {
+		text = "inactive, with a leg that is not fully copied";
+	} else if (log->has_fault) {
+		text = "inactive, with regions that are not in sync";
+	}
+	if (text)
+		problem_of_lv(merge, FINDING_INACTIVE_UNSYNCED, mirror->name, text, advice);
+}
+
+static const char *move_state(const struct volume *move)
+{
+	if (!move->running || move->health == LV_UNKNOWN || move->health == LV_PAUSED)
+		return move->health_word;
+	if (!move->listed->move->to)
+		return "aborting";
+	return move->health == LV_RESYNCING ? "copying" : "waiting";
 }
 
 static bool is_being_created(const struct merge *merge, const char *uuid)
 {
-	DOC_EACH_MEMBER(report, merge->reports)
-		if (doc_get(doc_get(report, "creating"), uuid))
+	EACH_REPORTER(node, merge)
+		if (set_has(node->report->creating, uuid))
 			return true;
 	return false;
 }
 
-void merge_volumes(struct merge *merge, json_t *view)
+static void mirror_judge(struct merge *merge, struct volume *mirror)
 {
-	json_auto_t *seen_mirrors = sightings_collect(merge, "mirrors");
-	json_auto_t *seen_snapshots = sightings_collect(merge, "snapshots");
-	json_auto_t *lists = json_pack("{s{} s{} s{}}", "mirrors", "snapshots", "moves");
+	const struct reported_move *move = mirror->listed ? mirror->listed->move : NULL;
 
-	DOC_EACH_MEMBER(seen, seen_mirrors) {
-		struct volume volume = volume_of(merge, DOC_KEY(seen), seen);
-		const json_t *move = doc_get(volume.listed, "move");
+	/* It holds no data yet, and its command will complete or remove it. */
+	if (!mirror->running && is_being_created(merge, mirror->uuid))
+		return;
+	mirror->is_mirror = !move || !move->is_plain;
+	if (mirror->is_mirror) {
+		legs_add(merge, mirror);
+		index_set(merge->mirrors.by_name, mirror->name, mirror);
+	}
+	if (mirror->is_mirror && mirror->health == LV_INACTIVE)
+		inactive_judge(merge, mirror);
+	if (!move)
+		return;
+	mirror->move_state = move_state(mirror);
+	if (!mirror->running && mirror->health == LV_INACTIVE)
+		problem_of_lv(merge, FINDING_MOVE_STOPPED, mirror->name,
+			      "inactive, with an unfinished move", NULL);
+}
 
-		/* It holds no data yet, and its command will complete or remove it. */
-		if (!volume.live && is_being_created(merge, volume.uuid))
+void merge_volumes(struct merge *merge)
+{
+	volumes_collect(merge, &merge->mirrors);
+	volumes_collect(merge, &merge->snapshots);
+	EACH_OF(mirror, &merge->mirrors, volume)
+		mirror_judge(merge, mirror);
+	EACH_OF(snapshot, &merge->snapshots, volume) {
+		index_set(merge->snapshots.by_name, snapshot->name, snapshot);
+		if (snapshot->running || !snapshot->is_invalid)
 			continue;
-		if (!doc_flag(move, "plain"))
-			mirror_add(merge, doc_get(lists, "mirrors"), &volume);
-		if (move)
-			move_add(merge, doc_get(lists, "moves"), &volume);
+		health_set(snapshot, "invalid");
+		problem_of_lv(merge, FINDING_SNAPSHOT_INVALID, snapshot->name,
+			      "the snapshot is invalid", NULL);
 	}
-	DOC_EACH_MEMBER(seen, seen_snapshots) {
-		struct volume volume = volume_of(merge, DOC_KEY(seen), seen);
-
-		snapshot_add(merge, doc_get(lists, "snapshots"), &volume);
-	}
-	DOC_EACH_MEMBER(list, lists)
-		doc_set(view, DOC_KEY(list), doc_sorted(list));
 }

@@ -164,20 +164,6 @@ bool overview_has_slow_node(const json_t *answers)
 	return false;
 }
 
-/* By UUID, the newest description of each VG, if that is outdated. */
-static json_t *outdated_vgs(const json_t *answers)
-{
-	json_auto_t *newest = json_object();
-	json_t *outdated = json_object();
-
-	DOC_EACH(answer, answers)
-		merge_newest_vgs(newest, doc_get(answer, "report"));
-	DOC_EACH_MEMBER(vg, newest)
-		if (doc_flag(vg, "is_outdated"))
-			doc_set(outdated, DOC_KEY(vg), json_incref(vg));
-	return outdated;
-}
-
 static int ask_again(const char *socket, json_t **answers, struct cm_errmsg *err)
 {
 	json_auto_t *again = NULL;
@@ -191,22 +177,6 @@ static int ask_again(const char *socket, json_t **answers, struct cm_errmsg *err
 		*answers = json_incref(again);
 	}
 	return r;
-}
-
-bool overview_is_provisional(const json_t *answers)
-{
-	json_auto_t *view = overview_merge(answers, 0);
-	json_auto_t *outdated = outdated_vgs(answers);
-
-	if (severity_of(doc_text(view, "health")) == SEVERITY_CRITICAL)
-		return false;
-	DOC_EACH(problem, doc_get(view, "problems"))
-		if (doc_is(problem, "kind", finding_kind(FINDING_VG_UNKNOWN)) ||
-		    doc_is(problem, "kind", finding_kind(FINDING_ARRAY_UNKNOWN)) ||
-		    (doc_is(problem, "kind", finding_kind(FINDING_INACTIVE_UNSYNCED)) &&
-		     json_object_size(outdated)))
-			return true;
-	return false;
 }
 
 int overview_settle(const char *socket, uint64_t start_ms, json_t **answers, struct cm_errmsg *err)
@@ -241,12 +211,12 @@ int overview_ask_changed_vgs(const char *socket, uint64_t asked_ms, uint64_t sta
 
 	while (!r && has_earlier_report(*answers, asked_ms) && cm_clock_ms() < end_ms)
 		r = ask_again(socket, answers, err);
-	first = outdated_vgs(*answers);
+	first = overview_outdated_vgs(*answers);
 	last = json_incref(first);
 	while (!r && json_object_size(last) && cm_clock_ms() < end_ms) {
 		r = ask_again(socket, answers, err);
 		json_decref(last);
-		last = outdated_vgs(*answers);
+		last = overview_outdated_vgs(*answers);
 	}
 	if (r)
 		return r;

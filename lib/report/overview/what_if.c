@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* what_if.c - the document that predicts a loss. cmirrorctl(8) specifies it. */
+#include <inttypes.h>
 #include <string.h>
 
 #include "lib/device/array_id.h"
@@ -41,144 +42,141 @@ json_t *forecast_describe(const struct forecast *f, size_t max)
 	return doc;
 }
 
-static bool pv_is_named(const struct merge *merge, const json_t *array, const json_t *pv,
-			const char *word)
-{
-	const char *ids = doc_text(merge->pv_ids, doc_text(pv, "uuid"));
+/* ---- which PVs are lost ---- */
 
-	if (*word != '@')
-		return *word && (doc_is(pv, "uuid", word) || doc_is(pv, "device", word));
-	return doc_is(array, "name", word + 1) || array_ids_hold(ids, word + 1, strlen(word + 1));
-}
-
-static void pv_lose(json_t *pvs, const json_t *pv, bool is_alone)
-{
-	json_t *lost = doc_child(pvs, doc_text(pv, "uuid"));
-
-	doc_copy(lost, pv, "uuid", "vg", "device", NULL);
-	if (!is_alone || !doc_get(lost, "alone"))
-		doc_set(lost, "alone", json_boolean(is_alone));
-}
-
-static bool pv_reports(const struct merge *merge, const char *uuid, const char *ids)
-{
-	return array_ids_overlap(ids, doc_text(merge->pv_ids, uuid));
-}
-
-/* Whether some VG declares that @ids stands for several arrays, as behind a gateway. */
+/* Does some VG declare that @ids stands for several arrays, as behind a gateway? */
 static bool spans_domains(const struct merge *merge, const char *ids)
 {
-	DOC_EACH_MEMBER(vg, merge->vgs) {
-		const char *domain = NULL;
+	const struct view_pv *last = NULL;
 
-		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
-			if (!doc_get(pv, "domain") || !pv_reports(merge, DOC_KEY(pv), ids))
-				continue;
-			if (domain && !doc_is(pv, "domain", domain))
-				return true;
-			domain = doc_text(pv, "domain");
-		}
+	/* The PVs of a VG stand together. */
+	EACH_OF(pv, merge, pv) {
+		if (!pv->listed->domain || !array_ids_overlap(ids, pv->ids))
+			continue;
+		if (last && last->vg == pv->vg &&
+		    strcmp(last->listed->domain, pv->listed->domain) != 0)
+			return true;
+		last = pv;
 	}
 	return false;
 }
 
 /* Other PVs may be on the same array under another name, or under none. */
-static void neighbors_lose(const struct merge *merge, const json_t *lost, json_t *pvs)
+static void neighbors_lose(struct forecast *f, const struct view_pv *lost)
 {
-	const char *ids = doc_text(merge->pv_ids, doc_text(lost, "uuid"));
-	bool is_gateway = spans_domains(merge, ids);
+	const struct merge *merge = f->merge;
+	bool is_gateway = spans_domains(merge, lost->ids);
 
-	pv_lose(pvs, lost, false);
-	DOC_EACH_MEMBER(array, merge->arrays)
-		DOC_EACH(pv, doc_get(array, "pvs"))
-			if (!(is_gateway && doc_is(array, "basis", "declared")) &&
-			    pv_reports(merge, doc_text(pv, "uuid"), ids))
-				pv_lose(pvs, pv, false);
+	EACH_OF(pv, merge, pv)
+		if (pv == lost || (!(is_gateway && pv->array->is_declared) &&
+				   array_ids_overlap(lost->ids, pv->ids)))
+			f->loss[pv - merge->pv] = PV_LOST_WITH_ARRAY;
 }
 
-void forecast_array(struct forecast *f, const json_t *array, bool is_ideal)
+void forecast_array(struct forecast *f, const struct view_array *array, bool is_ideal)
 {
-	json_auto_t *pvs = json_object();
 	json_auto_t *done = json_object();
-	json_auto_t *list = NULL;
 
-	DOC_EACH(pv, doc_get(array, "pvs")) {
-		const char *ids = doc_text(f->merge->pv_ids, doc_text(pv, "uuid"));
-
-		pv_lose(pvs, pv, false);
-		if (*ids && !doc_get(done, ids))
-			neighbors_lose(f->merge, pv, pvs);
-		doc_set_add(done, ids);
+	EACH_PV_OF(pv, f->merge, array) {
+		f->loss[pv - f->merge->pv] = PV_LOST_WITH_ARRAY;
+		if (*pv->ids && !set_has(done, pv->ids))
+			neighbors_lose(f, pv);
+		doc_set_add(done, pv->ids);
 	}
-	list = doc_sorted(pvs);
-	forecast_run(f, list, 0, is_ideal);
+	forecast_run(f, 0, is_ideal);
 }
 
-/* A node probes only the PVs of the VGs that it has started. */
-static void unprobed_doubt(const struct forecast *f, uint64_t lost_nodes, json_t *doc)
+static bool pv_is_named(const struct view_pv *pv, const char *word)
 {
-	DOC_EACH_MEMBER(vg, f->merge->vgs) {
-		size_t nr = doc_number(doc_get(f->index, "vgs"), DOC_KEY(vg)) - 1;
-		const struct survival_pv *pv = f->cluster.pv;
-		uint64_t probing = 0;
-
-		for (; pv < f->cluster.pv + f->cluster.pv_count; pv++)
-			probing |= pv->vg == nr ? pv->reached_by | pv->unreached_by : 0;
-		if (probing && !(probing & ~lost_nodes) && (f->cluster.members & ~lost_nodes))
-			doc_append(doc_array(doc, "doubts"),
-				   json_sprintf("VG %s: not started on any remaining node",
-						doc_text(vg, "name")));
-	}
+	if (*word != '@')
+		return *word && (!strcmp(pv->uuid, word) || !strcmp(pv->device ?: "", word));
+	return !strcmp(pv->array->name, word + 1) ||
+	       array_ids_hold(pv->ids, word + 1, strlen(word + 1));
 }
 
-/* Returns false if @word names nothing. */
-static bool loss_add(const struct merge *merge, const char *word, json_t *pvs, json_t *nodes)
+/* Returns false if @word names no PV. */
+static bool pvs_lose(struct forecast *f, const char *word)
 {
 	bool is_found = false;
 
-	DOC_EACH_MEMBER(node, merge->nodes) {
-		if (strcmp(DOC_KEY(node), word) != 0 && !doc_is(node, "name", word))
+	EACH_OF(pv, f->merge, pv) {
+		enum pv_loss *loss = &f->loss[pv - f->merge->pv];
+
+		if (!pv_is_named(pv, word))
 			continue;
-		doc_set_add(nodes, doc_text(node, "name"));
-		return true;
-	}
-	DOC_EACH_MEMBER(array, merge->arrays) {
-		DOC_EACH(pv, doc_get(array, "pvs")) {
-			if (!pv_is_named(merge, array, pv, word))
-				continue;
-			if (*word == '@')
-				neighbors_lose(merge, pv, pvs);
-			else
-				pv_lose(pvs, pv, true);
-			is_found = true;
-		}
+		if (*word == '@')
+			neighbors_lose(f, pv);
+		else if (*loss == PV_KEPT)
+			*loss = PV_LOST_ALONE;
+		is_found = true;
 	}
 	return is_found;
 }
 
-json_t *what_if_answer(const struct merge *merge, char *const *losses, struct cm_errmsg *err)
+static const struct view_node *node_named(const struct merge *merge, const char *word)
 {
-	json_auto_t *nodes = json_object();
-	json_auto_t *pvs = json_object();
+	EACH_OF(node, merge, node)
+		if (!strcmp(node->name, word) ||
+		    !strcmp(merge_key("%" PRIu64, node->id).text, word))
+			return node;
+	return NULL;
+}
+
+/* ---- the answer ---- */
+
+static json_t *lost_pvs_list(const struct forecast *f)
+{
+	json_auto_t *by_uuid = json_object();
+
+	EACH_OF(pv, f->merge, pv) {
+		enum pv_loss loss = f->loss[pv - f->merge->pv];
+
+		if (loss != PV_KEPT)
+			doc_set(by_uuid, pv->uuid, json_pack("{ss ss ss? sb}", "uuid", pv->uuid,
+				"vg", pv->vg->name, "device", pv->device,
+				"alone", loss == PV_LOST_ALONE));
+	}
+	return doc_sorted(by_uuid);
+}
+
+/* A node probes only the PVs of the VGs that it has started. */
+static void unprobed_doubt(const struct forecast *f, uint64_t lost_nodes, json_t *doubts)
+{
+	for (size_t nr = 0; nr < f->merge->vg_count; nr++) {
+		uint64_t probing = 0;
+
+		EACH_OF(pv, &f->cluster, pv)
+			probing |= pv->vg == nr ? pv->reached_by | pv->unreached_by : 0;
+		if (probing && !(probing & ~lost_nodes) && (f->cluster.members & ~lost_nodes))
+			doc_append(doubts, json_sprintf("VG %s: not started on any remaining node",
+							f->merge->vg[nr]->name));
+	}
+}
+
+json_t *what_if_answer(struct merge *merge, char *const *losses, struct cm_errmsg *err)
+{
+	name_set *nodes = merge_set_new(merge);
 	struct forecast forecast;
 	uint64_t lost_nodes = 0;
 	json_t *doc;
 
+	forecast_open(&forecast, merge);
 	for (; *losses; losses++) {
-		if (loss_add(merge, *losses, pvs, nodes))
-			continue;
-		cm_err_set(err, "\"%s\" is no node, PV or @array; see cmirrorctl cluster --all",
-			   *losses);
-		return NULL;
+		const struct view_node *node = node_named(merge, *losses);
+
+		if (node) {
+			doc_set_add(nodes, node->name);
+			lost_nodes |= node->bit;
+		} else if (!pvs_lose(&forecast, *losses)) {
+			cm_err_set(err, "\"%s\" is no node, PV or @array; see cmirrorctl cluster "
+				   "--all", *losses);
+			return NULL;
+		}
 	}
 	doc = json_pack("{si so so}", "format", OVERVIEW_FORMAT, "nodes", doc_sorted(nodes), "pvs",
-			doc_sorted(pvs));
-	forecast_open(&forecast, merge);
-	DOC_EACH_MEMBER(node, nodes)
-		lost_nodes |= forecast_node(&forecast, DOC_KEY(node));
-	forecast_run(&forecast, doc_get(doc, "pvs"), lost_nodes, false);
+			lost_pvs_list(&forecast));
+	forecast_run(&forecast, lost_nodes, false);
 	(void)json_object_update_new(doc, forecast_describe(&forecast, 0));
-	unprobed_doubt(&forecast, lost_nodes, doc);
-	forecast_close(&forecast);
+	unprobed_doubt(&forecast, lost_nodes, doc_set(doc, "doubts", merge_doubts(merge)));
 	return doc;
 }
