@@ -195,6 +195,7 @@ static int run(const struct options *options)
 	loop_destroy(loop);
 	lg_info("end");
 	lg_close();
+	conf_record_remove(places.run_dir, NAME);
 	pidfile_unlock(places.pidfile, early.pid_fd);
 	return result;
 }

@@ -66,6 +66,7 @@ void conf_words(const struct conf *conf, char words[CONF_WORDS_BYTES]);
 
 /* Records in @run_dir the values of the keys that @daemon reads only when it starts. */
 void conf_record(const char *run_dir, const char *daemon, const struct conf *conf);
+void conf_record_remove(const char *run_dir, const char *daemon);
 /* Returns the first of these keys that has another value in @conf; NULL without one or a record. */
 const char *conf_changed_key(const char *run_dir, const char *daemon, const struct conf *conf);
 

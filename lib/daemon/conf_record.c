@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/file.h"
 #include "lib/daemon/conf.h"
@@ -54,6 +55,14 @@ void conf_record(const char *run_dir, const char *daemon, const struct conf *con
 	(void)snprintf(name, sizeof(name), "%s" RECORD_SUFFIX, daemon);
 	/* A full /run has a finding of its own. */
 	(void)file_replace(run_dir, name, FILE_CACHED, text, strlen(text));
+}
+
+void conf_record_remove(const char *run_dir, const char *daemon)
+{
+	char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), "%s/%s" RECORD_SUFFIX, run_dir, daemon);
+	(void)unlink(path);
 }
 
 const char *conf_changed_key(const char *run_dir, const char *daemon, const struct conf *conf)
