@@ -52,7 +52,8 @@ snapshot_check snap
 mark_wait
 soon 1 lvcreate -y -m1 -L 4M -n other vg
 soon 1 lvremove -y vg/other
-has_finding 1 late-writes
+# A node whose writer waited for a mark when the array stopped has no write that hangs.
+has_finding 1 late-writes || has_finding 2 late-writes
 check_refusal 2 'writes that hang' vgreduce --removemissing vg
 check_refusal 2 'writes that hang' vgreduce --removemissing --force vg
 legs_are 'failed current'

@@ -58,7 +58,7 @@ on 1 lvremove -qq vg/core
 echo '== and one that plain LVM has not finished copying'
 array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 300" 1
 # With the log on the slow array, udev's reads would take as long as the copy.
-on 1 'lvm.plain lvcreate -y -aey --type mirror -m1 --alloc anywhere -n old -L 160M vg \
+on 1 'lvm.plain lvcreate -y -aey --type mirror -m1 --alloc anywhere -R 128K -n old -L 160M vg \
 	/dev/mapper/a:0-40 /dev/mapper/b:0-39 && lvm.plain lvchange -an vg/old'
 array_restore b 1
 view_wait 2 'verdict, (.summary | test("not fully copied"))' \

@@ -153,7 +153,7 @@ offline_with_warning() {
 	on 1 pkill -STOP -x cmirrord
 	browser_click "$west [data-method=SetArrayOffline]"
 	browser_click '#confirm'
-	wait_for 30 'the command' on 1 pgrep -f "'cmirrorctl le[g]'"
+	wait_for 30 'the command' on 1 pgrep -f 'cmirrorctl le[g]'
 	browser_call POST /url '{url: "about:blank"}'
 	on 1 pkill -CONT -x cmirrord
 	browser_call POST /back '{}'

@@ -70,6 +70,8 @@ ctl_picture watch 1 'watch --count 1'
 ctl_picture top 1 'top --count 1'
 ctl_picture status 1 status
 ctl_says 1 0 '^vg/data +[0-9.]+ .?i?B +[0-9.]+ .?i?B +[0-9.]+ KiB +[0-9]+ +[1-9]' top --count 3
+# Node 3 writes nothing itself, and shows the load and latency of the two that do.
+ctl_says 3 0 '^vg/data .* [1-9][0-9]* +[0-9.]+ ms  n1.*n2' top --count 3
 ctl_says 1 0 'paused' resync pause
 writers_wait
 
