@@ -260,11 +260,14 @@ many_mirrors() {
 	on 1 vgchange -an vg
 	mirrors_in_sync=1 mirrors_generate 200
 	on 1 lvchange -ay vg/m150
-	browser_wait '#mirrors' 'Actions vg/m150 .*Show all 200 mirrors'
+	# The others have never been active, so no node has recorded their legs.
+	browser_wait '#problems' 'no node has a record of its current legs'
+	browser_wait '#mirrors' 'Show all 200 mirrors ?189 more with a problem'
 	count_is '#mirrors tbody tr' 10
 	browser_screenshot many
 	browser_click '#mirrors [data-expand]'
 	count_is '#mirrors tbody tr' 200
+	browser_shows '#mirrors tbody tr:last-child' '^vg/m150 '
 	browser_type '#filter' 'm15 inactive'
 	count_is '#mirrors tbody tr' 10
 }
@@ -275,7 +278,7 @@ thirty_mirrors() {
 	mirrors_in_sync=1 mirrors_generate 30
 	on 1 vgchange -ay vg
 	on 1 lvconvert -qq -y --mirrorlog disk vg/m29
-	browser_wait '#mirrors' 'Actions vg/m29 [^ ]+ MiB log at risk in sync'
+	browser_wait '#mirrors' 'Actions vg/m29 512 KiB log at risk in sync'
 	on 1 lvconvert -qq -y --mirrorlog mirrored vg/m29
 	browser_wait '#health' OK
 	act "$east" SetArrayOffline 'were taken offline'
