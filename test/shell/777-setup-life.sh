@@ -8,7 +8,7 @@
 . "$RIG_SRC/test/shell/lib/setup.sh"
 
 step() { echo "== [$SECONDS s] $1"; }
-is_clean() { wait_for 30 "a doctor without warnings" setup_doctor_is_content "$@"; }
+is_clean() { wait_for 30 "a doctor without warnings" setup_doctor_is_content; }
 
 # changed NODE SED [OPTION]
 changed() {

@@ -74,7 +74,7 @@ static void finds(const char *name, const char *dir, const char *controllers)
 	nvme_controllers_add(dir, &facts->queueing);	/* as for a second namespace */
 	EACH_OF(controller, &facts->queueing, controller)
 		(void)snprintf(printed + strlen(printed), sizeof(printed) - strlen(printed),
-			       "%s%s%s;", controller->name, controller->queues ? " queues" : "",
+			       "%.32s%s%s;", controller->name, controller->queues ? " queues" : "",
 			       controller->gives_up ? " gives up" : "");
 	IS_STR(printed, controllers, "%s", name);
 }

@@ -234,7 +234,7 @@ static void commands_add(json_t *facts, const json_t *request)
 		[QDEVICE] = PROGRAM("corosync-qdevice-tool", "-s"),
 		[PROGRAMS] = PROGRAM("sh", "-c", "for p in $0; do echo $p=$(command -v $p); done",
 				     words_of(doc_get(request, "programs"))),
-		[MOUNT_POINTS] = PROGRAM("sh", "-c", MOUNT_POINTS_SCRIPT,
+		[MOUNT_POINTS] = PROGRAM("sh", "-c", (MOUNT_POINTS_SCRIPT),
 					 words_of(doc_get(request, "mount_points"))),
 	};
 	struct answer answer[COUNT];

@@ -156,7 +156,7 @@ static const struct blank_lun *lun_listed(const struct interview *in, const char
 	char *end;
 	unsigned long nr = strtoul(word, &end, 10);
 
-	for (size_t i = 0; i < in->lun_count; i++)
+	for (size_t i = 0; in->lun && i < in->lun_count; i++)
 		if (*end ? !strcmp(word, in->lun[i].path) : nr == i + 1)
 			return &in->lun[i];
 	return NULL;

@@ -246,7 +246,8 @@ static void sector_sizes_check(struct layout *layout)
 	EACH_OF(lun, layout, lun)
 		EACH_OF(other, layout, lun) {
 			if (!lun->is_new || lun->plan->is_heartbeat || other->plan->is_heartbeat ||
-			    !other->seen || lun->seen->sector_bytes == other->seen->sector_bytes)
+			    !lun->seen || !other->seen ||
+			    lun->seen->sector_bytes == other->seen->sector_bytes)
 				continue;
 			layout_refuse(layout, "%s has sectors of %" PRIu64 " bytes, and %s of "
 				      "%" PRIu64 ": make them equal on the arrays, or set "
@@ -259,7 +260,7 @@ static void sector_sizes_check(struct layout *layout)
 
 static void space_check(struct layout *layout, const struct array_member *array)
 {
-	unsigned int legs = layout->plan->mirrors + 1, count = 0, domain_of[PLAN_LUNS_MAX];
+	unsigned int legs = layout->plan->mirrors + 1, count = 0, domain_of[PLAN_LUNS_MAX] = { 0 };
 	uint64_t domain_mib[PLAN_LUNS_MAX] = { 0 };
 	bool is_complete = true;
 

@@ -69,22 +69,24 @@ int corosync_facts_read(struct node_facts *facts, struct cm_errmsg *err)
  */
 int dlm_facts_read(struct node_facts *facts, struct cm_errmsg *)
 {
-	TEXT_AUTO *text = calloc(1, CLU_DLMCONTROL_BYTES);
+	struct dlm_facts *dlm = &facts->dlm;
 	bool is_fencing;
+	char *text;
 	int r;
 
 	if (!pidfile_holder(DLM_CONTROLD_PIDFILE))
 		return -ECONNREFUSED;
+	text = calloc(1, CLU_DLMCONTROL_BYTES);
 	r = text ? clu_dlmcontrol_fencing(text, &is_fencing) : -ENOMEM;
-	if (r)
-		return r;
-	facts->dlm = (struct dlm_facts){
-		.is_fencing_off = clu_dlmcontrol_is_off(text, "enable_fencing"),
-		.is_startup_fencing_off = clu_dlmcontrol_is_off(text, "enable_startup_fencing"),
-		.is_quorum_fencing_off = clu_dlmcontrol_is_off(text, "enable_quorum_fencing"),
-		.is_quorum_lockspace_off = clu_dlmcontrol_is_off(text, "enable_quorum_lockspace"),
-	};
-	return 0;
+	if (!r) {
+		dlm->is_fencing_off = clu_dlmcontrol_is_off(text, "enable_fencing");
+		dlm->is_startup_fencing_off = clu_dlmcontrol_is_off(text, "enable_startup_fencing");
+		dlm->is_quorum_fencing_off = clu_dlmcontrol_is_off(text, "enable_quorum_fencing");
+		dlm->is_quorum_lockspace_off =
+			clu_dlmcontrol_is_off(text, "enable_quorum_lockspace");
+	}
+	free(text);
+	return r;
 }
 
 /* A line "fence 3 nodedown pid ..." also names a node that no lockspace has seen yet. */

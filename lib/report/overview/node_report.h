@@ -196,7 +196,7 @@ struct node_answer {
 	struct node_report *report;	/* NULL without one of our format */
 };
 
-struct node_answer node_answer_decode(struct dm_pool *mem, const json_t *answer);
+struct node_answer node_answer_decode(struct dm_pool *mem, const json_t *doc);
 /* Decodes the monitor's probes (inventory.h) as a report that has only VGs, with their PVs. */
 struct node_report probes_decode(struct dm_pool *mem, const json_t *probes);
 

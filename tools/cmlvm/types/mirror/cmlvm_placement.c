@@ -168,7 +168,7 @@ static void search_step(const struct placement *p, struct search *s, enum distan
 			enum distance from_log)
 {
 	struct args command = args_of("lvcreate", "--activate=n", "--zero=n",
-				      "--name=cmirror" MIR_NEW_LEG "trial");
+				      ("--name=cmirror" MIR_NEW_LEG "trial"));
 	size_t first_pv;
 
 	args_addf(&command, "--alloc=%s", p->alloc);
