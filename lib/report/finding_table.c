@@ -31,7 +31,8 @@ static const struct {
 	[FINDING_NONE] = { "", SEVERITY_OK, CLASS_FAULT, "" },
 
 	ROW(NODE_DOWN, "node-down", WARNING, FAULT,
-	    "start the node; if it is retired, remove it from the plan, and run cmirrorctl setup"),
+	    "start the node; if it is retired, replace it in the plan, or remove it if two others "
+	    "remain, and run cmirrorctl setup"),
 	ROW(NODE_LOST, "node-lost", CRITICAL, FAULT,
 	    "if this lasts, check the fencing with cmirrorctl doctor, and journalctl -u dlm; "
 	    IF_NODES_ARE_OFF),
@@ -259,6 +260,7 @@ static const struct {
 	DOCTOR(SYSTEM_ON_MIRROR, "system-on-mirror", CRITICAL, RISK),
 	DOCTOR(LOCAL_FILE_SYSTEM, "local-file-system", WARNING, RISK),
 	DOCTOR(NO_NETDEV, "no-netdev", WARNING, RISK),
+	DOCTOR(NOT_MOUNTED, "not-mounted", WARNING, FAULT),
 	DOCTOR(NO_FENCE_AFTER, "no-fence-after", WARNING, RISK),
 	DOCTOR(MULTIPATH_QUEUES, "multipath-queues", WARNING, RISK),
 	DOCTOR(NVME_QUEUES, "nvme-queues", WARNING, RISK),

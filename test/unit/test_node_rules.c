@@ -100,9 +100,9 @@ static void storage_is_well(void)
 	*APPEND_TO(&f->clvmd, mirror) = (struct clvmd_mirror){ .name = "vg/data" };
 	*APPEND_TO(&f->devices, mirror) = (struct mirror_device){ .name = "vg/data" };
 	*APPEND_TO(&f->devices, use) = (struct use_facts){ USE_MOUNT, "vg/data", "/srv", "gfs2",
-							   true, false, true };
+							   true, false, false, true };
 	*APPEND_TO(&f->devices, use) = (struct use_facts){ USE_FSTAB, "vg/data", "/srv", "gfs2",
-							   true, false, true };
+							   true, false, false, true };
 	f->volumes.are_mirrors_known = true;
 	f->volumes.mirror_count = 1;
 }
@@ -298,6 +298,8 @@ static void test_quorum(void)
 	finds("", "2 of 2 votes");
 	CLUSTER.node[1].listed_votes = 3;
 	finds("?quorum", "3 votes are expected, and the nodes have 5");
+	CLUSTER.expected = 2;
+	finds("", "3 of 2 votes");
 	CLUSTER.node[1].listed_votes = 3;
 	CLUSTER.may_shrink = true;
 	finds("", "3 of 3 votes");
@@ -407,9 +409,9 @@ static struct heartbeat_facts *heartbeat_runs(void)
 	beat->threshold = beat->conf_threshold = 31;
 	beat->network_ms = 20666;
 	beat->cluster_regions = 3;
-	for (char nr = '1'; nr <= '3'; nr++)
-		*APPEND_TO(beat, region) = (struct heartbeat_region){ { 'r', nr }, "/dev/x",
-			{ 'a', nr }, "n1", .is_cluster_region = true };
+	for (const char *nr = "123"; *nr; nr++)
+		*APPEND_TO(beat, region) = (struct heartbeat_region){ { 'r', *nr }, "/dev/x",
+			{ 'a', *nr }, "n1", .is_cluster_region = true };
 	*APPEND_TO(beat, node) = (struct heartbeat_node){ .name = "n2" };
 	return beat;
 }
@@ -704,6 +706,9 @@ static void test_volumes(void)
 	finds("", "1 active here, in sync");
 	VOLUME_HAS("leg-failed", CRITICAL, "vg/data: it failed", "fix it");
 	finds("!mirrors", "vg/data: it failed -> fix it");
+	VOLUME_HAS("leg-failed", CRITICAL, "vg/data: it failed", "fix it");
+	VIEW_HAS("array-down", CRITICAL, "array east: down", "cmirrorctl replace vg @east");
+	finds("!vgs -health", "array east: down -> cmirrorctl replace vg @east\n");
 	VOLUME_HAS("duplicate-pv", WARNING, "vg: a clone", "hide it");
 	finds("?mirrors", "vg: a clone -> hide it");
 	f->devices.mirror->is_suspended = true;
@@ -754,6 +759,11 @@ static void test_mounts(void)
 	type_set(&f->devices.use[1], "xfs");
 	f->devices.use[1].waits_at_boot = false;
 	finds("", "on mirrors: /srv\n");
+	f->devices.use[1].is_automatic = true;
+	finds("", "on mirrors: /srv\n");
+	f->devices.use[1].is_automatic = true;
+	FACT_SET(f->devices.use->where, "/mnt");
+	finds("?mounts", "/srv is in /etc/fstab, and not mounted");
 }
 
 static void test_queueing(void)

@@ -3,7 +3,7 @@
  * ctl_force_quorum.c - force-quorum: lets the present nodes go on without the absent ones.
  *
  * The administrator's word replaces both the absent nodes' votes and their fencing. corosync
- * expects their votes again as soon as one of them returns.
+ * expects the vote of each again when it returns.
  */
 #include <errno.h>
 #include <unistd.h>

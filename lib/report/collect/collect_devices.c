@@ -57,8 +57,8 @@ static void uses_add(struct device_facts *devices, enum use_kind kind, const cha
 		FACT_SET(use.type, mount.type);
 		use.is_clustered_type = !strcmp(mount.type, "gfs2") || !strcmp(mount.type, "ocfs2");
 		use.has_nolock = strstr(mount.options, "lock_nolock");
-		use.waits_at_boot = !strstr(mount.options, "_netdev") &&
-				    !strstr(mount.options, "noauto");
+		use.is_automatic = !strstr(mount.options, "noauto");
+		use.waits_at_boot = use.is_automatic && !strstr(mount.options, "_netdev");
 		*APPEND_TO(devices, use) = use;
 	}
 }

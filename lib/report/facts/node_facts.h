@@ -257,7 +257,7 @@ struct device_facts {
 	struct use_facts {		/* of a mirror, or of a device on one */
 		enum use_kind kind;
 		char mirror[FACT_NAME_BYTES], where[FACT_NAME_BYTES], type[FACT_WORD_BYTES];
-		bool is_clustered_type, has_nolock, waits_at_boot;
+		bool is_clustered_type, has_nolock, is_automatic, waits_at_boot;
 	} use[4 * CM_LOGS_MAX];
 };
 

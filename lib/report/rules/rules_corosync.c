@@ -35,8 +35,7 @@ void check_corosync(struct judge *j)
 
 	if (is_alone(j->facts)) {
 		judge_raise(j, FINDING_NO_CLUSTER, "there is no " COROSYNC_CONF_FILE ": this node "
-			    "is alone\nfor a cluster write one, the same on all nodes; see "
-			    "cmirror(7)");
+			    "is alone\nfor a cluster, run cmirrorctl setup; see cmirror(7)");
 		return;
 	}
 	if (!judge_daemon(j, DAEMON_COROSYNC))
@@ -65,7 +64,7 @@ static void quorum_rules_judge(struct judge *j, const struct membership *cluster
 	    !cluster->has_tie_breaker)
 		judge_raise(j, FINDING_QUORUM_RULES, "when one of the two nodes fails, the other "
 			    "has no quorum");
-	if (cluster->expected < listed && !cluster->may_shrink)
+	if (2 * (cluster->expected / 2 + 1) <= listed && !cluster->may_shrink)
 		judge_raise(j, FINDING_QUORUM_RULES, "%u votes are expected, and the nodes have "
 			    "%u: two parts of the cluster can both have quorum\n"
 			    "corosync-quorumtool -e %u, before the others are started",

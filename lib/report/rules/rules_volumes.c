@@ -6,12 +6,16 @@
 
 static void volumes_relay(struct judge *j, bool of_snapshots)
 {
+	/* The view then has one finding, with one remedy, for all failed legs of that array. */
+	bool is_array_away = view_has(j->facts, FINDING_ARRAY_DOWN) ||
+			     view_has(j->facts, FINDING_ARRAY_UNREACHABLE);
+
 	EACH_OF(finding, &j->facts->volumes, finding) {
 		enum finding_id id = finding_of(finding->kind);
 		bool is_of_snapshot = id >= FINDING_SNAPSHOT_FILLING &&
 				      id <= FINDING_SNAPSHOT_UNKNOWN;
 
-		if (is_of_snapshot == of_snapshots)
+		if (is_of_snapshot == of_snapshots && !(id == FINDING_LEG_FAILED && is_array_away))
 			judge_relay(j, finding);
 	}
 }
@@ -119,6 +123,14 @@ static void cluster_mount_judge(struct judge *j, const struct use_facts *use)
 					"--fence-after 60", use->where, use->type, vg->text);
 }
 
+static bool is_mounted(const struct node_facts *facts, const char *where)
+{
+	EACH_OF(use, &facts->devices, use)
+		if (use->kind == USE_MOUNT && !strcmp(use->where, where))
+			return true;
+	return false;
+}
+
 static void use_judge(struct judge *j, const struct use_facts *use)
 {
 	const char *mirror = use->mirror;
@@ -134,6 +146,11 @@ static void use_judge(struct judge *j, const struct use_facts *use)
 			judge_raise_for(j, FINDING_NO_NETDEV, mirror, "%s on %s is in /etc/fstab "
 					"without _netdev: the boot waits for it and times out\nadd "
 					"that option", use->where, mirror);
+		if (use->is_clustered_type && use->is_automatic &&
+		    !is_mounted(j->facts, use->where))
+			judge_raise(j, FINDING_NOT_MOUNTED, "%s is in /etc/fstab, and not mounted: "
+				    "programs write to the local disk there\nmount %s", use->where,
+				    use->where);
 	} else if (use->is_clustered_type && !use->has_nolock) {
 		cluster_mount_judge(j, use);
 	} else if (!is_exclusive(j->facts, mirror)) {
