@@ -41,11 +41,28 @@ changes 'member(3)' agent '$a mail: a@example.com, root'
 is 'mail needs no restart' "$steps" "$all: change /etc/cmirror/cmirror.conf"$'\n'"$kept"
 like 'and has both addresses' "$said" 'notify_mail = "a@example.com, root"'
 
+# had LINES: a filter for a cluster whose kept plan has these lines too.
+had() { echo "member(3) | .files[\"/etc/cmirror/vg.plan\"] += \"$1\\n\""; }
+conf='.files["/etc/cmirror/cmirror.conf"]'
+mails="$conf += \"notify_mail = \\\"root\\\"\\n\""
+changes "$(had 'mail: root') | $mails" agent ''
+like 'a removed line ends the mail' "$(xargs <<< "$said")" "conf - notify_mail = root $kept\$"
+changes "member(3) | $mails" agent ''
+like 'but an address that no plan has set stays' "$said" 'Nothing to change'
+changes "$(had 'failover: 50') | $conf |= sub(\"= 20\"; \"= 50\")" agent ''
+like 'the failover time returns to its default' "$said" '\+ no_path_timeout = 20'
+changes "$(had 'mirrors: 0') | del(.vg.tags[\"cmirror_mirrors=1\"])" agent ''
+like 'and so does the number of mirrors' "$steps" 'policy vg --mirrors 1'
+refuses "$(had 'token: 30') | .files[\"/etc/corosync/corosync.conf\"] |=
+	sub(\"token: [0-9]+\"; \"token: 30000\")" agent '' 'another token timeout'
+
 links='$a link node-1: 10.0.1.1\nlink node-2: 10.0.1.2\nlink node-3: 10.0.1.3'
 changes . agent "$links"
 is 'a second link' "$(grep -oE 'ring1_addr.*|protocol.*' <<< "$said" | xargs)" \
 	'protocol=sctp ring1_addr: 10.0.1.1 ring1_addr: 10.0.1.2 ring1_addr: 10.0.1.3'
 refuses 'member(3)' agent "$links" 'node-1 has no second link in the cluster'
+refuses "$(had "${links#* }") | .files[\"/etc/corosync/corosync.conf\"] |=
+	gsub(\"nodeid\"; \"ring1_addr: 10.0.1.1\\nnodeid\")" agent '' 'node-1 has a second link'
 refuses . agent "${links/1.2/1.9}" '10.0.1.9 is not another of its addresses'
 
 grown=$'node-1: lvextend -L 600M vg/data\nnode-1: gfs2_grow -q /srv/data\n'$kept
@@ -63,12 +80,15 @@ changes 'member(3)' agent s/400M/all/
 like 'also of a file system that exists' "$steps" 'lvextend -L 992M'
 changes 'member(3) | .luns[0].free_mib = 8' agent s/400M/all/
 is 'until nothing is left, which health then accepts' "$steps" \
-	$'node-1: vgchange --addtag cmirror_accept=vg-full:vg vg\n'"$kept"
+	'node-1: vgchange --addtag cmirror_accept=vg-full:vg vg'
+nodes 'member(3)'
+setup agent s/400M/all/
+like 'the kept plan has the size that it came to' "$(< "$SETUP_NODES/input")" '^gfs2 data: 992M '
 
 differs 'member(3)' s/400M/300M/ 'data has 400M, and GFS2 cannot shrink'
 differs 'member(3) | .vg.pvs += set(["/dev/mapper/hb1"])' '' 'has the PV /dev/mapper/hb1'
 own='/dev/vg/data /srv/data gfs2 noatime,_netdev,nofail,x-systemd.device-timeout=0 0 0\n'
-for change in /^gfs2/d s,/srv/data,/srv/other,; do
+for change in /^gfs2/d 's,/srv/data,/srv/other,'; do
 	differs "member(3) | .files[\"/etc/fstab\"] = \"$own\"" $change \
 		'mounts /dev/vg/data at /srv/data'
 done
@@ -94,6 +114,18 @@ setup agent "$two" --yes
 like 'a dead one too' "$status $(xargs <<< "$said")" '^0 Warning: gone does not answer.* is ready'
 refuses "$dead | .lock_holders = ids(3)" agent "$two" 'gone has failed, and is not fenced yet'
 refuses "$dead | .members = ids(3)" agent "$two" 'gone, which runs in the cluster'
+absent='s/node-3/gone/; s/s3cret/n3w/'
+nodes "$dead"
+setup agent "$absent"
+like 'the survivors get a new password while a node is down' "$status $(xargs <<< "$said")" \
+	'^1 node-1 node-2: change /etc/dlm/dlm.conf .*gone: cannot log in.* only the fence'
+like 'also for that node' "$(xargs < "$SETUP_NODES/input")" 'password=n3w .*node=3 ip=bmc3'
+nodes "$dead"
+echo password=n3w > "$SETUP_NODES/fails"
+setup agent "$absent"
+like 'but no wrong one' "$(xargs <<< "$said")" 'power status of node-1 .* nothing was changed$'
+refuses "$dead" agent 's/node-3/gone/; s/400M/600M/' 'while a node is absent, setup can only'
+refuses 'member(3)' agent "$absent" 'gone: cannot log in'
 refuses 'member(4)' agent "$two" 'would lose quorum: start the stopped ones, or remove fewer'
 changes "if \$n < 3 then $dead else with_vg end" agent s/node-3/node-4/
 like 'and another takes its place in the same run' "$(xargs <<< "$said")" \
@@ -118,11 +150,20 @@ is 'and obeys' "$(grep -c umount "$SETUP_NODES/log")" 0
 down 'member(3)' agent --dry-run
 is 'it keeps the data' "$(grep -oE 'addtag.*|vgremove|erase' <<< "$said")" \
 	'addtag cmirror_setup_down vg'
+like 'looks for open LVs before it unmounts, and ends the queueing' "$(xargs <<< "$said")" \
+	'look for LVs .*unmount .* remove /etc/multipath/conf.d/cmirror-vg.conf'
+down "member(3) | $away" agent --yes
+like 'not while an array is away' "$(xargs <<< "$said")" 'b is away .* nothing was changed'
 down site_member sites --dry-run --erase
 is 'unless told otherwise' "$(grep -oE 'vgremove|erase.*' <<< "$said" | xargs)" \
 	"vgremove erase $(echo /dev/mapper/{a,b}) erase $(echo /dev/mapper/hb{1,2,3})"
 down 'member(3) | .vg.pvs += set(["/dev/mapper/hb1"])' agent --erase --yes
 like 'but no PV that the plan lacks' "$(xargs <<< "$said")" 'hb1, which .* nothing was changed'
+nodes 'with_vg | .vg.tags += set(["cmirror_setup_down"]) | .files["/etc/dlm/dlm.conf"] =
+	([3, 1, 2] | map("connect power node=\(. + 4) ip=bmc\(.) password=p\(.)\n") | add)'
+setup agent 's/ password=s3cret//; s/ip=bmc./& password=********/'
+like 'each node has its own password again, under its new ID' "$(xargs < "$SETUP_NODES/input")" \
+	'node=1 ip=bmc1 password=p1 .*node=3 ip=bmc3 password=p3'
 changes 'with_vg | .vg.tags += set(["cmirror_setup_down"])' agent ''
 is 'setup takes the VG again' "$(grep -oE 'vgcreate|lvcreate|mkfs|deltag.*' <<< "$steps")" \
 	'deltag cmirror_setup_down vg'

@@ -170,7 +170,7 @@ static void reference_choose(struct layout *layout)
 	unsigned int best = 0;
 
 	EACH_OF(node, layout, node) {
-		unsigned int rank = node_identify(layout, node);
+		unsigned int rank = node->is_absent ? 0 : node_identify(layout, node);
 
 		if (node->is_member)
 			rank += COROSYNC_NODES_MAX;
@@ -182,6 +182,18 @@ static void reference_choose(struct layout *layout)
 	}
 }
 
+static const struct plan *kept_plan_of(const struct layout *layout)
+{
+	const char *text = !layout->reference ? NULL :
+		facts_file(layout->reference->facts, facts_plan_path(layout->plan->vg));
+	struct plan *kept = text_alloc(sizeof(*kept));
+	struct cm_errmsg ignored;
+
+	if (text && plan_parse_lines(text, strlen(text), kept, &ignored))
+		*kept = (struct plan){};
+	return kept;
+}
+
 bool layout_node_is_named(const struct layout_node *node, const char *name)
 {
 	return !strcasecmp(name, node->name) || set_has(node->facts->addresses, name) ||
@@ -190,6 +202,38 @@ bool layout_node_is_named(const struct layout_node *node, const char *name)
 
 /* ---- secrets ---- */
 
+/*
+ * The ID under which @dlm_conf has the arguments of @owner, or 0. A cluster that is built again
+ * gives out new IDs, so the other arguments, such as the controller's address, have to tell.
+ */
+static unsigned int former_id(const struct layout *layout, const char *dlm_conf,
+			      const struct layout_node *owner)
+{
+	const char *others = "";
+
+	if (layout->reference)
+		return owner->id;
+	TEXT_EACH_WORD(word, owner->plan->fence_args, " ")
+		if (!strstr(word, "=" PLAN_HIDDEN))
+			text_join(&others, " ", word);
+	return setting_fence_node(dlm_conf, others);
+}
+
+static const char *secret_find(const struct layout *layout, const char *key,
+			       const struct layout_node *owner)
+{
+	EACH_OF(node, layout, node) {
+		const char *dlm_conf = facts_file(node->facts, DLM_CONF), *secret;
+		unsigned int id = owner ? former_id(layout, dlm_conf, owner) : 0;
+
+		if (owner && (!id || (layout->reference && node != layout->reference)))
+			continue;
+		if ((secret = setting_fence_argument(dlm_conf, id, key)))
+			return secret;
+	}
+	return NULL;
+}
+
 /* @words with the secrets from dlm.conf in place of asterisks. @owner is NULL for all nodes. */
 static const char *secrets_restore(struct layout *layout, const char *words,
 				   const struct layout_node *owner)
@@ -197,17 +241,13 @@ static const char *secrets_restore(struct layout *layout, const char *words,
 	const char *restored = "";
 
 	TEXT_EACH_WORD(word, words, " ") {
-		const char *key = text_part(word, strcspn(word, "=")), *secret = NULL;
+		const char *key = text_part(word, strcspn(word, "=")), *secret;
 
 		if (strcmp(word + strlen(key), "=" PLAN_HIDDEN) != 0) {
 			text_join(&restored, " ", word);
 			continue;
 		}
-		/* Only the nodes of a cluster that exists are sure to keep their IDs. */
-		EACH_OF(node, layout, node)
-			if (!secret && (!owner || node == layout->reference))
-				secret = setting_fence_argument(facts_file(node->facts, DLM_CONF),
-								owner ? owner->id : 0, key);
+		secret = secret_find(layout, key, owner);
 		if (!secret)
 			layout_refuse(layout, "no node has the secret for %s=%s%s: write it in "
 				      "place of the asterisks", key, owner ? " of " : "",
@@ -293,13 +333,36 @@ static void nodes_list(const struct plan *plan, const struct survey *survey, str
 	for (unsigned int i = 0; i < plan->node_count; i++)
 		layout->node[i] = (struct layout_node){
 			.plan = &plan->node[i], .name = plan->node[i].name,
-			.facts = &survey->node[i] };
+			.hostname = text_part(plan->node[i].name, strcspn(plan->node[i].name, ".")),
+			.facts = &survey->node[i], .is_absent = survey->is_absent[i] };
 }
 
 void layout_begin(const struct plan *plan, const struct survey *survey, struct layout *layout)
 {
 	nodes_list(plan, survey, layout);
 	fence_args_derive(layout);
+}
+
+bool layout_of_fencing(const struct plan *plan, const struct survey *survey, struct layout *layout)
+{
+	struct corosync_conf *conf = &layout->corosync;
+
+	nodes_list(plan, survey, layout);
+	reference_choose(layout);
+	if (!plan->agent || !layout->reference || !layout->reference->is_member)
+		return false;
+	corosync_conf_read(facts_file(layout->reference->facts, COROSYNC_CONF), conf);
+	layout->quorum_address = conf->quorum_host;
+	EACH_OF(node, layout, node) {
+		EACH_OF(listed, conf, node)
+			if (layout_node_is_named(node, listed->name) ||
+			    layout_node_is_named(node, listed->address))
+				node->id = listed->id;
+		if (!node->id)
+			return false;
+	}
+	fence_args_derive(layout);
+	return conf->node_count == layout->node_count && !layout->problems;
 }
 
 void layout_make(const struct plan *plan, const struct survey *survey, struct layout *layout)
@@ -309,6 +372,7 @@ void layout_make(const struct plan *plan, const struct survey *survey, struct la
 	nodes_list(plan, survey, layout);
 	layout->timeouts = timeouts_derive(plan, layout_command_timeout_s(layout));
 	reference_choose(layout);
+	layout->kept = kept_plan_of(layout);
 	EACH_OF(node, layout, node)
 		node_address_find(layout, node);
 	quorum_address_find(layout);

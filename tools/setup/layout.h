@@ -27,6 +27,7 @@ struct layout_node {
 	const char *fence_args;	/* those for all nodes, then its own; with their secrets */
 	const char *own_fence_args;
 	unsigned int id;	/* in corosync */
+	bool is_absent;		/* only after layout_of_fencing() */
 	bool is_configured;	/* its corosync.conf is that of this cluster */
 	bool is_member;		/* and its corosync runs with that */
 };
@@ -48,6 +49,7 @@ struct layout_lun {
 
 struct layout {
 	const struct plan *plan;
+	const struct plan *kept;	/* the one that the cluster keeps, or an empty one */
 	const struct survey *survey;
 	struct timeouts timeouts;
 	struct layout_node node[PLAN_NODES_MAX];
@@ -63,12 +65,23 @@ struct layout {
 	const char *problems, *differences, *warnings;	/* lines, or NULL */
 };
 
+/*
+ * Does the plan decide this optional setting? One that no plan has stated belongs to the
+ * administrator, and stays. One whose line was removed from the kept plan returns to its default.
+ */
+#define LAYOUT_DECIDES(layout, member) ((layout)->plan->member || (layout)->kept->member)
+
 /* Nothing but the problems is valid if there are any. @layout points into the arguments. */
 void layout_make(const struct plan *plan, const struct survey *survey, struct layout *layout);
 
 /* Only the names of the nodes and their fence arguments, to try those alone. */
 void layout_begin(const struct plan *plan, const struct survey *survey, struct layout *layout);
 
+/*
+ * Only what fencing needs, for a survey that lacks some nodes. Returns false unless the cluster
+ * runs, has a power fence agent, and consists of the nodes of the plan.
+ */
+bool layout_of_fencing(const struct plan *plan, const struct survey *survey, struct layout *layout);
 bool layout_vg_is_taken_down(const struct layout *layout);
 /* Returns the LUN as @node has it, or one without any properties if it is away there. */
 const struct surveyed_lun *layout_lun_on(const struct layout *layout, const struct layout_lun *lun,

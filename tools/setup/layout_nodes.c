@@ -10,16 +10,10 @@
 /* corosync knows only host names. The plan that the cluster keeps has the names for ssh. */
 static const char *leaver_name(const struct layout *layout, const struct corosync_node *listed)
 {
-	const char *text = facts_file(layout->reference->facts, facts_plan_path(layout->plan->vg));
-	struct plan *kept = text_alloc(sizeof(*kept));
-	struct cm_errmsg ignored;
-
-	if (text && !plan_parse(text, strlen(text), kept, &ignored))
-		EACH_OF(node, kept, node)
-			if (!strcmp(node->name, listed->address) ||
-			    !strcasecmp(text_part(node->name, strcspn(node->name, ".")),
-					listed->name))
-				return node->name;
+	EACH_OF(node, layout->kept, node)
+		if (!strcmp(node->name, listed->address) ||
+		    !strcasecmp(text_part(node->name, strcspn(node->name, ".")), listed->name))
+			return node->name;
 	return *listed->name ? listed->name : listed->address;
 }
 
@@ -52,9 +46,11 @@ static void node_compare(struct layout *layout, struct layout_node *node,
 	if (!listed->id)
 		layout_refuse(layout, "%s has no nodeid in " COROSYNC_CONF, node->name);
 	/* With a second link the DLM needs SCTP, and all nodes have to switch at once. */
-	if (node->plan->link && strcmp(node->plan->link, listed->link) != 0)
+	if (LAYOUT_DECIDES(layout, node[0].link) &&
+	    strcmp(node->plan->link ?: "", listed->link) != 0)
 		layout_refuse(layout, "%s has %s second link in the cluster: to change that, "
-			      REBUILD, node->name, *listed->link ? "another" : "no");
+			      REBUILD, node->name,
+			      !*listed->link ? "no" : node->plan->link ? "another" : "a");
 	if (!set_has(node->facts->addresses, listed->address))
 		return;
 	if (node->plan->address && !text_equal(node->address, listed->address))
@@ -100,9 +96,9 @@ static void reference_compare(struct layout *layout, const struct corosync_conf 
 		 strcasecmp(conf->quorum_host, plan->quorum_device.name) != 0)
 		layout_differ(layout, "the quorum device is %s, not %s: to change that, " REBUILD,
 			      conf->quorum_host, layout->quorum_address);
-	if (plan->token_s && conf->token_ms != layout->timeouts.token_ms)
-		layout_refuse(layout, "the cluster has another token timeout: remove \"token:\" "
-			      "from the plan, or " REBUILD);
+	if (LAYOUT_DECIDES(layout, token_s) && conf->token_ms != layout->timeouts.token_ms)
+		layout_refuse(layout, "the cluster has another token timeout: leave \"token:\" as "
+			      "it was, or " REBUILD);
 }
 
 /* @running counts nodes. The quorum device votes for them. */
@@ -151,15 +147,16 @@ static void tie_breaker_choose(struct layout *layout)
 {
 	struct corosync_conf *conf = &layout->corosync;
 	const struct plan *plan = layout->plan;
+	bool is_decided = LAYOUT_DECIDES(layout, preferred_line);
 	unsigned int first = 0;
 
-	if (layout->reference && !conf->tie_breaker && !plan->preferred_line)
+	if (layout->reference && !conf->tie_breaker && !is_decided)
 		return;
 	EACH_OF(node, layout, node) {
 		bool is_preferred = node->plan->site && text_equal(node->plan->site,
 								   plan->preferred);
 
-		if (node->id == conf->tie_breaker && (is_preferred || !plan->preferred_line))
+		if (node->id == conf->tie_breaker && (is_preferred || !is_decided))
 			return;
 		if (is_preferred && !first)
 			first = node->id;

@@ -189,7 +189,7 @@ static void heartbeat_check(struct layout *layout)
 	running = setting_get(facts_file(layout->reference->facts, O2CB_DEFAULTS),
 			      "O2CB_HEARTBEAT_THRESHOLD") ?: "31";
 	if (strtoul(running, NULL, 10) < layout->timeouts.heartbeat_threshold &&
-	    layout->plan->failover_s)
+	    LAYOUT_DECIDES(layout, failover_s))
 		layout_differ(layout, "O2CB_HEARTBEAT_THRESHOLD stays at %s, although this plan "
 			      "needs %u; see cmirror-dlmd(8)", running,
 			      layout->timeouts.heartbeat_threshold);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "tools/setup/settings.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/device/mount_table.h"
@@ -63,6 +64,18 @@ const char *setting_put(const char *text, const char *line)
 	       line_replace(text, start, line);
 }
 
+const char *setting_put_string(const char *text, const char *key, const char *value)
+{
+	if (value)
+		return setting_put(text, text_printf("%s = \"%s\"", key, value));
+	for (const char *start; (start = line_find(text, key, false));) {
+		const char *end = strchrnul(start, '\n');
+
+		text = text_printf("%.*s%s", (int)(start - text), text, end + !!*end);
+	}
+	return text;
+}
+
 const char *setting_put_lvm(const char *text, const char *section, const char *setting)
 {
 	const char *line = text_printf("\t%s", setting), *key = first_word(setting);
@@ -123,6 +136,25 @@ const char *setting_fence_argument(const char *text, unsigned int id, const char
 				return word + strlen(prefix);
 	}
 	return NULL;
+}
+
+unsigned int setting_fence_node(const char *text, const char *arguments)
+{
+	unsigned int id = 0, count = 0;
+
+	TEXT_EACH_LINE(line, text) {
+		const char *node = strstr(line, " node=");
+		bool matches = node && !strcmp(first_word(line), "connect") &&
+			       is_of_own_device(line);
+
+		TEXT_EACH_WORD(word, arguments, " ")
+			matches &= text_has_word(line, word);
+		if (matches) {
+			id = (unsigned int)strtoul(node + strlen(" node="), NULL, 10);
+			count++;
+		}
+	}
+	return count == 1 ? id : 0;
 }
 
 const char *setting_fstab_device(const char *text, const char *mount_point)

@@ -15,6 +15,8 @@
 const char *setting_get(const char *text, const char *key);
 /* @text with @line in place of the settings of the same key, or else at its end. */
 const char *setting_put(const char *text, const char *line);
+/* The same for a quoted @value. With NULL, @text without the settings of @key. */
+const char *setting_put_string(const char *text, const char *key, const char *value);
 /* lvm.conf with @setting, which is "key = value", in @section. No other section has that key. */
 const char *setting_put_lvm(const char *text, const char *section, const char *setting);
 /*
@@ -24,6 +26,8 @@ const char *setting_put_lvm(const char *text, const char *section, const char *s
 const char *setting_fence_devices(const char *text, const char *device);
 /* The value of the argument @key in dlm.conf, for the node @id or with 0 for all; or NULL. */
 const char *setting_fence_argument(const char *text, unsigned int id, const char *key);
+/* The ID of the only node that has all these @arguments in dlm.conf, or 0. */
+unsigned int setting_fence_node(const char *text, const char *arguments);
 /* The device that fstab mounts at @mount_point, or NULL. */
 const char *setting_fstab_device(const char *text, const char *mount_point);
 const char *setting_append(const char *text, const char *line);

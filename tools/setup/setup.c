@@ -121,13 +121,42 @@ static const char *steps_apply(const struct steps *steps)
 	       text_printf("%sremove the cause, and repeat this command to continue\n", problems);
 }
 
+/*
+ * Other changes wait until all nodes answer. This one cannot, because the survivors may need the
+ * new arguments to fence the very node that is absent. Returns what it has done, as a line.
+ */
+static const char *fencing_change(bool is_dry_run)
+{
+	struct steps checks, changes;
+	const char *problems;
+	bool has_absent = false;
+
+	for (unsigned int i = 0; i < plan.node_count; i++)
+		has_absent |= survey.is_absent[i];
+	if (!has_absent || !layout_of_fencing(&plan, &survey, &layout))
+		return UNCHANGED;
+	changes = steps_of_fence_changes(&layout);
+	if (!changes.first)
+		return "while a node is absent, setup can only remove or replace it, or change the "
+		       "fence arguments\n" UNCHANGED;
+	checks = steps_of_fence_checks(&layout);
+	if ((problems = apply_checks(&checks)))
+		return text_printf("%s" UNCHANGED, problems);
+	if (is_dry_run) {
+		apply_show(&changes);
+		return UNCHANGED;
+	}
+	return steps_apply(&changes) ?:
+	       "only the fence arguments were changed: repeat this command when all nodes answer\n";
+}
+
 static const char *build(struct setup_options options)
 {
 	const char *problems = examine_and_try(), *differences;
 	struct steps steps;
 
 	if (problems)
-		return text_printf("%s" UNCHANGED, problems);
+		return text_printf("%s%s", problems, fencing_change(options.is_dry_run));
 	TEXT_EACH_LINE(line, layout.warnings)
 		printf("Warning: %s\n", line);
 	differences = !layout.differences ? NULL :
@@ -223,8 +252,9 @@ static const char *take_down_obstacle(bool erases)
 	if (layout.vg && !hosts_with_vg(&layout) && !layout_vg_is_taken_down(&layout))
 		return "no node has started the VG: run cmirrorctl setup first\n";
 	EACH_OF(lun, &layout, lun)
-		if (!lun->on[0] && (erases || lun->plan->is_heartbeat))
-			return text_printf("%s is away on %s, and cannot be erased\n",
+		if (!lun->on[0])
+			return text_printf("%s is away on %s, and setup could neither erase it nor "
+					   "build the cluster again: restore it, or replace it\n",
 					   lun->plan->path, layout.node->name);
 	/* The VG might have PVs, and so data, of which the plan does not know. */
 	return erases ? layout.differences : NULL;

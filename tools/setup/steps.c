@@ -90,11 +90,8 @@ static bool runs_daemons(const struct layout_node *node)
 /* Only the notifier reads the mail addresses, and it notices a change itself. */
 static bool needs_restart(const char *old, const char *new)
 {
-	const char *mail = setting_get(new, "notify_mail");
-
-	if (mail)
-		old = setting_put(old, text_printf("notify_mail = \"%s\"", mail));
-	return !text_equal(old, new);
+	return !text_equal(setting_put_string(old, "notify_mail", setting_get(new, "notify_mail")),
+			   new);
 }
 
 void step_add_file(struct steps *steps, const struct layout_node *node, const char *path,
@@ -123,11 +120,21 @@ void step_add_file(struct steps *steps, const struct layout_node *node, const ch
 		.diff = plan_hide_arguments(text_diff(shows_all ? "" : old, text)) });
 }
 
+/* With the size that "all" has come to, so that an unrelated edit does not take new free space. */
+static const char *kept_text_of(const struct layout *layout)
+{
+	struct plan plan = *layout->plan;
+
+	EACH_OF(fs, &plan, file_system)
+		fs->size_mib = fs->size_mib ?: layout->fs_mib[fs - plan.file_system];
+	return plan_print(&plan);
+}
+
 /* Last, so that the nodes keep only a plan that has come true. */
 static void plan_keep(struct steps *steps)
 {
 	const struct layout *layout = steps->layout;
-	const char *path = facts_plan_path(layout->plan->vg), *text = plan_print(layout->plan);
+	const char *path = facts_plan_path(layout->plan->vg), *text = kept_text_of(layout);
 
 	EACH_OF(node, layout, node)
 		if (!layout->differences && !text_equal(facts_file(node->facts, path), text))

@@ -37,6 +37,7 @@ struct steps {
 struct steps steps_of_checks(const struct layout *layout);
 struct steps steps_of_fence_checks(const struct layout *layout);	/* a part of those */
 struct steps steps_of_changes(const struct layout *layout);
+struct steps steps_of_fence_changes(const struct layout *layout);	/* a part of those */
 /* Ends the cluster on all its nodes. With @erases, its LUNs become blank. */
 struct steps steps_of_take_down(const struct layout *layout, bool erases);
 

@@ -39,7 +39,7 @@ static void ports_check(struct steps *steps)
 			   layout->quorum_address, QNETD_PORT);
 }
 
-/* Any other node may have to fence it. Status 2 means "off", but this node has just answered. */
+/* Any other node may have to fence it. Status 2 means "off", which only an absent node can be. */
 static void agent_check(struct steps *steps, const struct layout_node *node)
 {
 	const struct layout *layout = steps->layout;
@@ -50,12 +50,13 @@ static void agent_check(struct steps *steps, const struct layout_node *node)
 			text_add(&input, "%s\n", word);
 	/* One at a time: a management controller accepts few sessions. */
 	EACH_OF(asker, layout, node)
-		if (asker != node)
+		if (asker != node && !asker->is_absent)
 			step_add(steps, (struct step){
 				.hosts = host_of(layout, asker), .input = input,
 				.text = text_printf("get the power status of %s for %s", node->name,
 						    asker->name),
-				.command = layout->plan->agent,
+				.command = text_printf("%s%s", layout->plan->agent,
+						       node->is_absent ? " || [ $? = 2 ]" : ""),
 				.advice = text_printf("check the arguments in \"fence:\" and "
 						      "\"fence %s:\"", node->name) });
 }
@@ -99,10 +100,15 @@ static void modules_check(struct steps *steps)
 			.advice = "the DLM needs it for a second link" });
 }
 
+/* A node in repair may have no power at all, so it is asked only if there is no other to ask. */
 static void fencing_check(struct steps *steps)
 {
+	unsigned int present_count = 0;
+
 	EACH_OF(node, steps->layout, node)
-		if (steps->layout->plan->agent)
+		present_count += !node->is_absent;
+	EACH_OF(node, steps->layout, node)
+		if (steps->layout->plan->agent && (!node->is_absent || present_count == 1))
 			agent_check(steps, node);
 	if (steps->layout->plan->fencing == FENCING_PACEMAKER)
 		pacemaker_check(steps);

@@ -69,25 +69,24 @@ static const char *lvm_conf_of(const struct layout_node *node)
 /* The daemons compare these settings, so a new node starts from those of the cluster. */
 static const char *cmirror_conf_of(const struct layout *layout, const struct layout_node *node)
 {
-	const struct plan *plan = layout->plan;
 	const struct layout_node *model = node->is_configured ? node : layout->reference ?: node;
-	const char *text = facts_file(model->facts, CM_CONF_FILE), *site = node->plan->site;
+	const char *text = facts_file(model->facts, CM_CONF_FILE);
 	const char *timeout = setting_get(text, "no_path_timeout");
 	const char *client = setting_get(facts_file(node->facts, CM_CONF_FILE), "client");
 
 	/* Each node chooses its client itself. */
 	if (model != node && (client || setting_get(text, "client")))
 		text = setting_put(text, text_printf("client = \"%s\"", client ?: "auto"));
-	if (!timeout || !strcmp(timeout, "0") || plan->failover_s)
+	if (!timeout || !strcmp(timeout, "0") || LAYOUT_DECIDES(layout, failover_s))
 		text = setting_put(text, text_printf("no_path_timeout = %u",
 						     layout->timeouts.no_path_s));
 	text = setting_put(text, "proxy_witness = 1");
 	if (!setting_get(text, "capacity_warning"))
 		text = setting_put(text, "capacity_warning = 90");
-	if (site)
-		text = setting_put(text, text_printf("preferred_pv_tag = \"%s\"", site));
-	if (plan->mail)
-		text = setting_put(text, text_printf("notify_mail = \"%s\"", plan->mail));
+	if (LAYOUT_DECIDES(layout, node[0].site))
+		text = setting_put_string(text, "preferred_pv_tag", node->plan->site);
+	if (LAYOUT_DECIDES(layout, mail))
+		text = setting_put_string(text, "notify_mail", layout->plan->mail);
 	return text;
 }
 
@@ -190,6 +189,16 @@ const char *steps_corosync_conf(const struct layout *layout, const struct layout
 
 	return !model ? corosync_conf_write(&layout->corosync) :
 	       corosync_conf_update(facts_file(model->facts, COROSYNC_CONF), &layout->corosync);
+}
+
+struct steps steps_of_fence_changes(const struct layout *layout)
+{
+	struct steps steps = { .layout = layout };
+
+	EACH_OF(node, layout, node)
+		if (node->is_member)
+			step_add_file(&steps, node, DLM_CONF, dlm_conf_of(layout, node));
+	return steps;
 }
 
 /* corosync.conf comes last, because it makes a node count as configured. */

@@ -10,18 +10,28 @@
 #include "tools/setup/steps.h"
 
 #define IN_USE "end the programs that use it, and the virtual machines"
+#define TO_GO_BACK "; to go back, run cmirrorctl setup with the plan that the cluster keeps"
 #define EACH_SHARED_VG "for vg in $(ls /sys/kernel/dlm 2> /dev/null | sed -n 's/^lvm_//p' | " \
 		       "grep -vx global); do "
 #define NOT_INSTALLED "5"	/* the exit status of systemctl */
 
 static void volumes_stop(struct steps *steps, host_set hosts)
 {
+	/* First, so that one forgotten guest does not cost the other nodes their file systems. */
+	step_add(steps, (struct step){
+		.hosts = hosts, .text = "look for LVs that are in use",
+		.command = EACH_SHARED_VG "for lv in $(lvs --noheadings -o lv_path "
+			   "-S lv_device_open=1 $vg); do "
+			   "findmnt -t gfs2,ocfs2 -S $lv > /dev/null || "
+			   "{ echo \"$lv is in use\" >&2; exit 1; }; done; done",
+		.advice = IN_USE });
 	step_add(steps, (struct step){
 		.hosts = hosts, .text = "unmount the cluster file systems",
-		.command = "umount -a -t gfs2,ocfs2", .advice = IN_USE });
+		.command = "umount -a -t gfs2,ocfs2", .advice = IN_USE TO_GO_BACK });
 	step_add(steps, (struct step){
 		.hosts = hosts, .text = "deactivate the shared LVs",
-		.command = EACH_SHARED_VG "vgchange -q -aln $vg; done", .advice = IN_USE });
+		.command = EACH_SHARED_VG "vgchange -q -aln $vg; done",
+		.advice = IN_USE TO_GO_BACK });
 }
 
 static void locks_stop(struct steps *steps, host_set hosts)
@@ -61,9 +71,16 @@ static void edit_add(struct steps *steps, host_set hosts, const char *path, cons
 
 static void settings_undo(struct steps *steps, host_set hosts, const char *useless_files)
 {
+	const char *multipath_conf = facts_multipath_path(steps->layout->plan->vg);
+
 	edit_add(steps, hosts, FSTAB, "/ gfs2 " SETTING_MOUNT_OPTIONS " /d");
 	/* LVM would refuse to change local VGs without lvmlockd. */
 	edit_add(steps, hosts, LVM_CONF, "s/^([ \t]*use_lvmlockd[ \t]*=[ \t]*)1/\\10/");
+	/* Without clvmd, nothing would end multipath's wait for a LUN that is gone. */
+	step_add(steps, (struct step){
+		.hosts = hosts, .text = text_printf("remove %s", multipath_conf),
+		.command = text_printf("rm -f %s; ! systemctl -q is-active multipathd || "
+				       "multipathd reconfigure", multipath_conf) });
 	if (useless_files)
 		step_add_command(steps, hosts, text_printf("rm -f %s", useless_files));
 	step_add(steps, (struct step){

@@ -109,7 +109,8 @@ static void domains_add(struct steps *steps)
 			first_runs(steps, "cmirrorctl domain %s %s %s", plan->vg, name, devices);
 	}
 	if (plan->preferred &&
-	    !has_tag(layout, DOMAIN_TAG_PREFERRED, plan->preferred_line ? plan->preferred : NULL))
+	    !has_tag(layout, DOMAIN_TAG_PREFERRED,
+		     LAYOUT_DECIDES(layout, preferred_line) ? plan->preferred : NULL))
 		first_runs(steps, "cmirrorctl domain %s --prefer %s", plan->vg, plan->preferred);
 }
 
@@ -122,21 +123,22 @@ static struct vg_policy policy_of(const struct layout *layout)
 	return policy;
 }
 
-/* A value that the administrator has changed stays, unless the plan gives it. */
 static void policy_add(struct steps *steps)
 {
 	const struct layout *layout = steps->layout;
 	const struct timeouts *want = &layout->timeouts;
 	const struct plan *plan = layout->plan;
 	struct vg_policy has = policy_of(layout);
+	bool decides_failover = LAYOUT_DECIDES(layout, failover_s);
 	const char *options = NULL;
 
 	if (has.mirrors != plan->mirrors &&
-	    (plan->sets_mirrors || (!has.mirrors && !(layout->vg && layout->vg->lv_count))))
+	    (LAYOUT_DECIDES(layout, sets_mirrors) ||
+	     (!has.mirrors && !(layout->vg && layout->vg->lv_count))))
 		text_add(&options, " --mirrors %u", plan->mirrors);
-	if (has.io_deadline_s != want->deadline_s && (!has.io_deadline_s || plan->failover_s))
+	if (has.io_deadline_s != want->deadline_s && (!has.io_deadline_s || decides_failover))
 		text_add(&options, " --io-deadline %u", want->deadline_s);
-	if (has.fence_after_s != want->fence_after_s && (!has.fence_after_s || plan->failover_s))
+	if (has.fence_after_s != want->fence_after_s && (!has.fence_after_s || decides_failover))
 		text_add(&options, " --fence-after %u", want->fence_after_s);
 	if (options)
 		first_runs(steps, "cmirrorctl policy %s%s", plan->vg, options);
@@ -172,7 +174,8 @@ static void gfs2_create(struct steps *steps, const struct plan_file_system *fs, 
 	if (!layout_lv_tags(layout, fs->name))
 		first_runs(steps,
 			"lvcreate -y -m%u -L %" PRIu64 "M -n %s --addtag " LV_TAG_UNFORMATTED " %s",
-			plan->sets_mirrors ? plan->mirrors : MAX(1, policy_of(layout).mirrors),
+			LAYOUT_DECIDES(layout, sets_mirrors) ? plan->mirrors :
+			MAX(1, policy_of(layout).mirrors),
 			size_mib_of(layout, fs), fs->name, plan->vg);
 	else
 		step_add(steps, (struct step){

@@ -64,37 +64,46 @@ static const char *answer_take(struct remote_job *job, struct surveyed_node *nod
 	       "its answer has another format: install the same release on all nodes";
 }
 
+static bool host_connect(const char *host, const char **problems)
+{
+	const char *problem = remote_connect(host);
+
+	if (problem)
+		text_add(problems, "%s: cannot log in as root with ssh: %s\n", host, problem);
+	return !problem;
+}
+
 const char *survey_take(const struct plan *plan, struct survey *survey)
 {
-	struct remote_job job[PLAN_NODES_MAX + 1];
+	struct remote_job job[PLAN_NODES_MAX + 1], *next = job;
+	bool asks_quorum_device = plan->quorum_device.name && plan->fencing != FENCING_PACEMAKER;
 	const char *problems = NULL, *problem;
-	size_t count = 0;
 
 	*survey = (struct survey){ .quorum_device = "" };
-	/* The first node is the one that writes to blank LUNs. */
-	EACH_OF(node, plan, node)
-		job[count++] = (struct remote_job){ .host = node->name,
-			.command = "echo; cmirrorctl setup facts",
-			.input = request_of(plan, node == plan->node) };
-	if (plan->quorum_device.name && plan->fencing != FENCING_PACEMAKER)
-		job[count++] = (struct remote_job){ .host = plan->quorum_device.name,
-						    .command = QUORUM_DEVICE_SURVEY };
-	for (size_t i = 0; i < count; i++)
-		if ((problem = remote_connect(job[i].host)))
-			text_add(&problems, "%s: cannot log in as root with ssh: %s\n", job[i].host,
-				 problem);
-	if (problems)
-		return problems;
-	remote_run(job, count, SURVEY_LIMIT_S);
-	for (size_t i = 0; i < count; i++) {
-		if (i < plan->node_count) {
-			problem = answer_take(&job[i], &survey->node[i]);
-		} else {
-			problem = job[i].status ? remote_failure(&job[i]) : NULL;
-			survey->quorum_device = text_last_line(job[i].output);
-		}
-		if (problem)
-			text_add(&problems, "%s: %s\n", job[i].host, problem);
+	for (size_t i = 0; i < plan->node_count; i++) {
+		survey->is_absent[i] = !host_connect(plan->node[i].name, &problems);
+		/* The first node is the one that writes to blank LUNs. */
+		if (!survey->is_absent[i])
+			*next++ = (struct remote_job){ .host = plan->node[i].name,
+				.command = "echo; cmirrorctl setup facts",
+				.input = request_of(plan, i == 0) };
+	}
+	asks_quorum_device = asks_quorum_device &&
+			     host_connect(plan->quorum_device.name, &problems);
+	if (asks_quorum_device)
+		*next++ = (struct remote_job){ .host = plan->quorum_device.name,
+					       .command = QUORUM_DEVICE_SURVEY };
+	remote_run(job, (size_t)(next - job), SURVEY_LIMIT_S);
+	next = job;
+	for (size_t i = 0; i < plan->node_count; i++) {
+		survey->node[i] = surveyed_decode(NULL);
+		if (!survey->is_absent[i] && (problem = answer_take(next++, &survey->node[i])))
+			text_add(&problems, "%s: %s\n", plan->node[i].name, problem);
+	}
+	if (asks_quorum_device) {
+		survey->quorum_device = text_last_line(next->output);
+		if (next->status)
+			text_add(&problems, "%s: %s\n", next->host, remote_failure(next));
 	}
 	return problems;
 }

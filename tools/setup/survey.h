@@ -8,6 +8,7 @@
 
 struct survey {
 	struct surveyed_node node[PLAN_NODES_MAX];
+	bool is_absent[PLAN_NODES_MAX];	/* ssh does not reach it, and its facts are empty */
 	const char *quorum_device;	/* the words "installed" and "running", if they apply */
 };
 
