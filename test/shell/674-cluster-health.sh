@@ -59,7 +59,7 @@ echo '== and one that plain LVM has not finished copying'
 array_target b "delay /dev/ubdb $array_offset 0 /dev/ubdb $array_offset 300" 1
 # With the log on the slow array, udev's reads would take as long as the copy.
 on 1 'lvm.plain lvcreate -y -aey --type mirror -m1 --alloc anywhere -R 128K -n old -L 160M vg \
-	/dev/mapper/a:0-40 /dev/mapper/b:0-39 && lvm.plain lvchange -an vg/old'
+	/dev/mapper/a:0-40 /dev/mapper/b:0-39 && udevadm settle && lvm.plain lvchange -an vg/old'
 array_restore b 1
 view_wait 2 'verdict, (.summary | test("not fully copied"))' \
 	'warning inactive-unsynced log-at-risk true'

@@ -51,7 +51,11 @@ on 1 lvextend -L 8M vg/data $pv/a2 $pv/b2
 arrays_are data 'a b'
 
 echo "== bad placement is made with a warning, and corrected online"
-warns lvextend -L 12M vg/data $pv/a $pv/a2
+check_refusal 1 'two legs would share' lvextend -L 12M vg/data $pv/a $pv/a2
+on 1 lvextend --alloc anywhere -L 12M vg/data $pv/a $pv/a2
+on 1 lvcreate -y -m1 -L 4M -n grown vg $pv/a $pv/b
+warns lvextend -L 8M vg/grown $pv/a $pv/a2
+on 1 lvremove -y vg/grown
 warns lvcreate -y -m1 -L 4M -n both vg $pv/a $pv/a2
 on 1 lvcreate -y -m1 --mirrorlog disk -L 4M -n single vg $pv/a $pv/b
 word_fill data one 12
