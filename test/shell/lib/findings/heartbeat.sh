@@ -10,7 +10,7 @@ heartbeat_prepare() {
 
 finding_heartbeat() {
 	hb_fail 3 1
-	raised 'n1: the heartbeat on .*hb3 has failed'
+	raised '(n1|fencing): the heartbeat on .*hb3 has failed'
 	advises 'restore the device'
 	hb_restore 3 1
 	ended
