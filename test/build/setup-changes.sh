@@ -42,7 +42,7 @@ is 'mail needs no restart' "$steps" "$all: change /etc/cmirror/cmirror.conf"$'\n
 like 'and has both addresses' "$said" 'notify_mail = "a@example.com, root"'
 
 # had LINES: a filter for a cluster whose kept plan has these lines too.
-had() { echo "member(3) | .files[\"/etc/cmirror/vg.plan\"] += \"$1\\n\""; }
+had() { printf 'member(3) | .files["/etc/cmirror/vg.plan"] += "%s\\n"' "$1"; }
 conf='.files["/etc/cmirror/cmirror.conf"]'
 mails="$conf += \"notify_mail = \\\"root\\\"\\n\""
 changes "$(had 'mail: root') | $mails" agent ''
@@ -124,6 +124,8 @@ nodes "$dead"
 echo password=n3w > "$SETUP_NODES/fails"
 setup agent "$absent"
 like 'but no wrong one' "$(xargs <<< "$said")" 'power status of node-1 .* nothing was changed$'
+is 'and the error does not repeat it' "$(grep -oE 'fail with [^;]*' <<< "$said" | uniq)" \
+	'fail with ********'
 refuses "$dead" agent 's/node-3/gone/; s/400M/600M/' 'while a node is absent, setup can only'
 refuses 'member(3)' agent "$absent" 'gone: cannot log in'
 refuses 'member(4)' agent "$two" 'would lose quorum: start the stopped ones, or remove fewer'

@@ -40,7 +40,7 @@ static size_t jobs_run(const struct layout *layout, host_set hosts, const char *
 	return count;
 }
 
-static const char *failures_of(const struct layout *layout, const struct step *step,
+static const char *failures_of(const struct step *step,
 			       const struct remote_job *job, size_t count)
 {
 	const char *what = step->text != step->command ? text_printf("cannot %s", step->text) :
@@ -48,12 +48,11 @@ static const char *failures_of(const struct layout *layout, const struct step *s
 	const char *failures = NULL;
 
 	for (size_t i = 0; i < count; i++) {
-		const char *cause = remote_failure(&job[i]);
+		/* A fence agent may repeat its input in an error. */
+		const char *cause = plan_hide_secrets(step->input, remote_failure(&job[i]));
 
 		if (!job[i].status)
 			continue;
-		if (step->command == layout->plan->agent)
-			cause = plan_hide_secrets(step->input, cause);
 		text_add(&failures, "%s: %s: %s%s%s\n", job[i].host, what, cause,
 			 step->advice ? "; " : "", step->advice ?: "");
 	}
@@ -72,13 +71,13 @@ static const char *step_run(const struct layout *layout, const struct step *step
 		input = strrchr(job->output, '\n');
 		job->output = "";	/* a key must not become an error message */
 		if (job->status || !input)
-			return failures_of(layout, step, job, 1) ?: "a key was not delivered\n";
+			return failures_of(step, job, 1) ?: "a key was not delivered\n";
 		input++;
 	}
 	for (;;) {
 		size_t count = jobs_run(layout, step->hosts, step->command, input, job);
 
-		failures = failures_of(layout, step, job, count);
+		failures = failures_of(step, job, count);
 		if (!failures || !step->is_wait || cm_clock_ms() > end_ms)
 			return failures;
 		remote_pause(WAIT_PAUSE_MS);
