@@ -50,8 +50,9 @@ export function banner(word, title, ...details) {
  * @param {StorageArray} array
  */
 export function unreachingNodes({ reach }) {
-	return Object.keys(reach)
-		.filter(node => ["hung", "partial", "unreachable"].includes(reach[node]))
+	return Object.entries(reach)
+		.filter(([, word]) => ["hung", "partial", "unreachable"].includes(word))
+		.map(([node]) => node)
 		.join(", ");
 }
 
