@@ -66,6 +66,7 @@ struct coro {
 	int quorum_fd;
 	bool is_quorate;
 	struct clv_ring quorum_ring;
+	uint32_t member_count;	/* of that ring */
 
 	/* clu_corosync_remainder.c */
 	struct remainder remainder;
@@ -133,6 +134,7 @@ void coro_quorum_close(struct coro *coro);
 void coro_quorum_dispatch(struct coro *coro);
 
 int coro_cfg_open(struct coro *coro, struct cm_errmsg *err) CM_MUST_CHECK;
+void coro_names_read(struct coro *coro);
 void coro_cfg_close(struct coro *coro);
 void coro_cfg_dispatch(struct coro *coro);
 int coro_cfg_kill(struct coro *coro, uint32_t nodeid, const char *reason) CM_MUST_CHECK;

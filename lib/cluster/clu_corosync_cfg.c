@@ -10,13 +10,12 @@
 #include <string.h>
 
 #include <corosync/cfg.h>
-#include <corosync/cmap.h>
 #include <corosync/corotypes.h>
+
+#include "lib/cluster/nodelist.h"
 
 /* The service's callback carries no context: one provider per process. */
 static struct coro *asked;
-
-static int read_names(struct coro *coro);
 
 /*
  * Corosync wants to stop ("corosync-cfgtool -H", systemctl stop). A stop that is forced asks too,
@@ -86,10 +85,7 @@ int coro_cfg_open(struct coro *coro, struct cm_errmsg *err)
 		return CM_E_CLU_NO_COROSYNC;
 	}
 	read_addresses(coro);
-	if (read_names(coro)) {
-		cm_err_set(err, "corosync's map service does not answer");
-		return CM_E_CLU_NO_COROSYNC;
-	}
+	coro_names_read(coro);
 	return 0;
 }
 
@@ -118,28 +114,17 @@ int coro_cfg_kill(struct coro *coro, uint32_t nodeid, const char *reason)
 	return r == CS_OK ? 0 : CM_E_CLU_LOST;
 }
 
-/* nodelist.node.N.{nodeid,name}; names are for people, a node without one is no error. */
-static int read_names(struct coro *coro)
+/* Names are only for people, so a failure keeps the known ones, and is no error. */
+void coro_names_read(struct coro *coro)
 {
-	char key[CMAP_KEYNAME_MAXLEN + 1];
-	struct coro_node *node;
-	cmap_handle_t map;
-	uint32_t i, nodeid;
-	char *name;
+	struct nodelist list;
 
-	if (CORO_RETRY(coro->create_until_ms, cmap_initialize(&map)) != CS_OK)
-		return CM_E_CLU_NO_COROSYNC;
-	for (i = 0; i < CLU_NODES_MAX; i++) {
-		snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
-		if (CORO_RETRY(coro->create_until_ms, cmap_get_uint32(map, key, &nodeid)) != CS_OK)
-			break;
-		node = coro_node(coro, nodeid);
-		snprintf(key, sizeof(key), "nodelist.node.%u.name", i);
-		if (!node || cmap_get_string(map, key, &name) != CS_OK)
-			continue;
-		snprintf(node->name, sizeof(node->name), "%s", name);
-		free(name);
+	if (nodelist_read(&list))
+		return;
+	for (uint32_t i = 0; i < list.count; i++) {
+		struct coro_node *node = coro_node(coro, list.node[i].id);
+
+		if (node)
+			(void)snprintf(node->name, sizeof(node->name), "%s", list.node[i].name);
 	}
-	cmap_finalize(map);
-	return 0;
 }

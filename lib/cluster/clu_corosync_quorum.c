@@ -13,7 +13,6 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ri
 	const void *context;
 	struct coro *coro;
 
-	(void)member_count;
 	(void)members;
 	if (quorum_context_get(handle, &context) != CS_OK)
 		return;
@@ -24,6 +23,10 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ri
 	if (coro->dlm)
 		clu_dlm_set_quorate(coro->dlm, coro->is_quorate);
 	coro_update(coro);
+	/* A node that joins may be new in corosync.conf, or have the ID of a removed one. */
+	if (coro->member_count && member_count > coro->member_count)
+		coro_names_read(coro);
+	coro->member_count = member_count;
 }
 
 int coro_quorum_open(struct coro *coro, struct cm_errmsg *err)

@@ -41,6 +41,7 @@ static struct {
 	bool is_ring_down;		/* messages are accepted, and do not come back */
 	bool has_senior;		/* a process of another node, which sends nothing */
 	uint32_t other_sender;		/* not 0: they come back from this node */
+	const char *other_name;		/* of NODE + 1 in the node list, or NULL */
 	char msg[8][256];
 	size_t msg_bytes[8];
 	uint32_t msg_first, msg_count;
@@ -238,8 +239,18 @@ cs_error_t cmap_initialize(cmap_handle_t *handle)
 cs_error_t cmap_get_uint32(cmap_handle_t handle, const char *key, uint32_t *value)
 {
 	(void)handle;
-	(void)key;
-	(void)value;
+	*value = NODE + 1;
+	return coro.other_name && !strcmp(key, "nodelist.node.0.nodeid") ? CS_OK : CS_ERR_NOT_EXIST;
+}
+
+cs_error_t cmap_get_string(cmap_handle_t, const char *key, char **text)
+{
+	*text = strcmp(key, "nodelist.node.0.name") ? NULL : strdup(coro.other_name);
+	return *text ? CS_OK : CS_ERR_NOT_EXIST;
+}
+
+cs_error_t cmap_get(cmap_handle_t, const char *, void *, size_t *, cmap_value_types_t *)
+{
 	return CS_ERR_NOT_EXIST;
 }
 
@@ -437,8 +448,28 @@ static void test_newcomer_left_out(void)
 	clu_destroy(clu);
 }
 
+static void members_change(uint32_t count)
+{
+	coro.quorum.quorum_notify_fn(1, 1, (struct quorum_ring_id){ NODE, RING }, count, NULL);
+}
+
+static void test_added_node(void)
+{
+	connect_anew();
+	members_change(1);
+	coro.other_name = "added";
+	members_change(2);
+	IS_STR(clu_node_name(clu, NODE + 1), "added", "a node that is added later has its name");
+	members_change(1);
+	coro.other_name = "successor";
+	members_change(2);
+	IS_STR(clu_node_name(clu, NODE + 1), "successor", "so has the next one with its ID");
+	clu_destroy(clu);
+}
+
 int main(void)
 {
+	test_added_node();
 	test_well();
 	test_send_fails();
 	test_send_in_message_fails();
