@@ -34,8 +34,7 @@ static const struct {
 	    "start the node; if it is retired, replace it in the plan, or remove it if two others "
 	    "remain, and run cmirrorctl setup"),
 	ROW(NODE_LOST, "node-lost", CRITICAL, FAULT,
-	    "if this lasts, check the fencing with cmirrorctl doctor, and journalctl -u dlm; "
-	    IF_NODES_ARE_OFF),
+	    "if this lasts, check the fence device, and see journalctl -u dlm; " IF_NODES_ARE_OFF),
 	ROW(NODE_UNKNOWN, "node-unknown", UNKNOWN, FAULT,
 	    "if this lasts, check the cluster network, and run cmirrorctl doctor there"),
 	ROW(NO_QUORUM, "no-quorum", CRITICAL, FAULT,
@@ -56,6 +55,8 @@ static const struct {
 	    "correct cmirror.conf, or the daemons cannot start, not even after a crash"),
 	ROW(CAPACITY, "capacity", WARNING, RISK,
 	    "make room, or change capacity_warning in cmirror.conf"),
+	ROW(NOT_MOUNTED, "not-mounted", WARNING, ROUTINE,
+	    "mount {name}; if it is to stay unmounted, give it the option noauto"),
 	ROW(HEARTBEAT, "heartbeat", WARNING, FAULT,
 	    "see cmirrorctl region status, and journalctl -u cmirror-dlmd"),
 	ROW(HEARTBEAT_LOST, "heartbeat", CRITICAL, FAULT,
@@ -260,7 +261,6 @@ static const struct {
 	DOCTOR(SYSTEM_ON_MIRROR, "system-on-mirror", CRITICAL, RISK),
 	DOCTOR(LOCAL_FILE_SYSTEM, "local-file-system", WARNING, RISK),
 	DOCTOR(NO_NETDEV, "no-netdev", WARNING, RISK),
-	DOCTOR(NOT_MOUNTED, "not-mounted", WARNING, FAULT),
 	DOCTOR(NO_FENCE_AFTER, "no-fence-after", WARNING, RISK),
 	DOCTOR(MULTIPATH_QUEUES, "multipath-queues", WARNING, RISK),
 	DOCTOR(NVME_QUEUES, "nvme-queues", WARNING, RISK),

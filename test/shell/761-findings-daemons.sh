@@ -9,4 +9,5 @@
 . "$RIG_SRC/test/shell/lib/findings/nodes.sh"
 
 findings_run daemon_down csnapd_down daemon_silent locks_blocked not_reconnected warning \
-	module_required conf_invalid capacity vg_full commit_waiting reload_waiting no_quorum
+	module_required conf_invalid capacity not_mounted vg_full commit_waiting reload_waiting \
+	no_quorum

@@ -100,9 +100,9 @@ static void storage_is_well(void)
 	*APPEND_TO(&f->clvmd, mirror) = (struct clvmd_mirror){ .name = "vg/data" };
 	*APPEND_TO(&f->devices, mirror) = (struct mirror_device){ .name = "vg/data" };
 	*APPEND_TO(&f->devices, use) = (struct use_facts){ USE_MOUNT, "vg/data", "/srv", "gfs2",
-							   true, false, false, true };
+							   true, false, true };
 	*APPEND_TO(&f->devices, use) = (struct use_facts){ USE_FSTAB, "vg/data", "/srv", "gfs2",
-							   true, false, false, true };
+							   true, false, true };
 	f->volumes.are_mirrors_known = true;
 	f->volumes.mirror_count = 1;
 }
@@ -125,7 +125,7 @@ static struct findings health_judge(void)
 {
 	static const enum fact_section sections[] = {
 		SECTION_KERNEL, SECTION_FILES, SECTION_COROSYNC, SECTION_DLM, SECTION_HEARTBEAT,
-		SECTION_LVMLOCKD, SECTION_CMIRRORD,
+		SECTION_LVMLOCKD, SECTION_CMIRRORD, SECTION_FSTAB,
 	};
 	NODE_FACTS_AUTO *quick = node_facts_new();
 
@@ -274,6 +274,13 @@ static void test_quorum(void)
 	finds("!quorum", "no quorum: 1 of 3 votes, 2 needed; absent: n2, n3 -> start more nodes");
 	OK(!strstr(printed, "force-quorum"), "a node that was running may be the minority");
 	quorum_goes();
+	f->kernel.lockspace_count = f->devices.mirror_count = 0;
+	ENDS(LVMLOCKD, LVMLOCKD);
+	ENDS(CMIRRORD, CMIRRORD);
+	ENDS(CLVMD, CLVMD);
+	finds("!quorum -lvmlockd -cmirrord -clvmd -nodes -versions -memory -mirrors -logs -health",
+	      "force-quorum");
+	quorum_goes();
 	ENDS(CMIRRORD, CMIRRORD);
 	f->devices.mirror_count = 0;
 	finds("!quorum !cmirrord -nodes -memory -mirrors", "are off: cmirrorctl force-quorum");
@@ -328,6 +335,14 @@ static void test_dlm(void)
 	finds("?quorum !fencing !dlm", "cmirrorctl force-quorum\n");
 	f->fence_queue.nodeid = 3;
 	finds("!fencing", "n3 is not fenced yet");
+	for (uint32_t nodeid = 2; nodeid <= 3; nodeid++) {
+		f->fence_queue.nodeid = 3;
+		f->kernel.fence_error_nodeid = nodeid;
+		FACT_SET(f->kernel.fence_error, "Login failed");
+		finds("!fencing", nodeid == 3 ? "says: Login failed -> repair" : "recovery wait");
+	}
+	f->kernel.fence_error_nodeid = 3;
+	finds("", "on, by fence_ipmilan");
 	f->dlm.is_quorum_fencing_off = true;
 	finds("?dlm ?dlm", "enable_quorum_lockspace is 0");
 	f->dlm.is_quorum_lockspace_off = false;
@@ -759,11 +774,11 @@ static void test_mounts(void)
 	type_set(&f->devices.use[1], "xfs");
 	f->devices.use[1].waits_at_boot = false;
 	finds("", "on mirrors: /srv\n");
-	f->devices.use[1].is_automatic = true;
-	finds("", "on mirrors: /srv\n");
-	f->devices.use[1].is_automatic = true;
-	FACT_SET(f->devices.use->where, "/mnt");
-	finds("?mounts", "/srv is in /etc/fstab, and not mounted");
+	NAME_ADD(&f->fstab, unmounted, "/mnt");
+	finds("?mounts", "/mnt is in /etc/fstab, and not mounted");
+	NAME_ADD(&f->fstab, unmounted, "/mnt");
+	quorum_goes();
+	finds("!quorum", "no quorum");
 }
 
 static void test_queueing(void)

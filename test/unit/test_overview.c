@@ -235,6 +235,10 @@ static void test_nodes(void)
 	doc_set_number(finding(1, "node-lost", "critical", "vg/m0"), "node", 3);
 	verdict("critical node-lost", "it awaits fencing");
 	shows("problems.0.lvs", "['vg/m0']");
+	set(0, "peers.3", "{'fence_error':'Login failed'}");
+	verdict("critical node-lost", "another node runs the fence agent");
+	shows("problems.0.text", "'n3: left the cluster, awaiting fencing; the fence agent says: "
+	      "Login failed; affects 1 mirror'");
 	(void)json_array_remove(answers, 1);
 	set(0, "", "{'quorate':false}");
 	finding(0, "resyncing", "warning", "vg/m0");

@@ -21,6 +21,7 @@ static const struct source {
 } sources[] = {
 	{ "files", SECTION_FILES }, { "corosync", SECTION_COROSYNC }, { "dlm", SECTION_DLM },
 	{ "heartbeat", SECTION_HEARTBEAT }, { "lvmlockd", SECTION_LVMLOCKD },
+	{ "fstab", SECTION_FSTAB },
 };
 
 static size_t source_count;
@@ -132,6 +133,8 @@ static void peers_add(json_t *doc, const struct node_facts *facts)
 		if (!doc_flag(peer, "member") && daemon_runs(facts, DAEMON_DLM_CONTROLD) &&
 		    facts_have_lock_holder(facts, node->id))
 			doc_set(peer, "lost", json_true());
+		if (facts->kernel.fence_error_nodeid == node->id)
+			doc_set_text(peer, "fence_error", facts->kernel.fence_error);
 	}
 	if (fact_is_known(facts, SECTION_COROSYNC))
 		doc_set(doc, "quorum", json_pack("{sI sI sI}", "votes", (json_int_t)cluster->votes,

@@ -12,7 +12,8 @@
 #include "lib/metadata/mir.h"
 #include "lib/report/collect/collect.h"
 
-#define DEPTH_MAX 8U	/* of devices on devices */
+#define FSTAB_FILE	"/etc/fstab"
+#define DEPTH_MAX	8U	/* of devices on devices */
 
 static bool has_layer(const char *dir, const char *layer)
 {
@@ -43,6 +44,16 @@ static bool mirror_find(const char *dir, unsigned int depth, char name[FACT_NAME
 	return false;
 }
 
+static bool is_clustered(const struct mount_entry *mount)
+{
+	return mnt_fs_match_fstype(mount->fs, "gfs2,ocfs2");
+}
+
+static bool is_automatic(const struct mount_entry *mount)
+{
+	return !mnt_fs_match_options(mount->fs, "+noauto");
+}
+
 static void uses_add(struct device_facts *devices, enum use_kind kind, const char *table)
 {
 	MOUNT_EACH(mount, table) {
@@ -55,10 +66,9 @@ static void uses_add(struct device_facts *devices, enum use_kind kind, const cha
 			continue;
 		FACT_SET(use.where, mount.point);
 		FACT_SET(use.type, mount.type);
-		use.is_clustered_type = !strcmp(mount.type, "gfs2") || !strcmp(mount.type, "ocfs2");
+		use.is_clustered_type = is_clustered(&mount);
 		use.has_nolock = strstr(mount.options, "lock_nolock");
-		use.is_automatic = !strstr(mount.options, "noauto");
-		use.waits_at_boot = use.is_automatic && !strstr(mount.options, "_netdev");
+		use.waits_at_boot = is_automatic(&mount) && !strstr(mount.options, "_netdev");
 		*APPEND_TO(devices, use) = use;
 	}
 }
@@ -76,7 +86,29 @@ int devices_facts_read(struct node_facts *facts, struct cm_errmsg *)
 		*APPEND_TO(devices, mirror) = mirror;
 	}
 	uses_add(devices, USE_MOUNT, MOUNT_TABLE);
-	uses_add(devices, USE_FSTAB, "/etc/fstab");
+	uses_add(devices, USE_FSTAB, FSTAB_FILE);
 	uses_add(devices, USE_SWAP, SWAP_TABLE);
+	return 0;
+}
+
+/* The device counts too, because fstab may name the mount point by a symbolic link. */
+static bool is_mounted(const struct mount_entry *wanted)
+{
+	dev_t dev = mount_device(wanted);
+
+	MOUNT_EACH(mount, MOUNT_TABLE)
+		if (mnt_fs_streq_target(mount.fs, wanted->point) ||
+		    (dev && mnt_fs_get_devno(mount.fs) == dev))
+			return true;
+	return false;
+}
+
+/* It does not ask for a mirror, which may be inactive just because something is wrong. */
+int fstab_facts_read(struct node_facts *facts, struct cm_errmsg *)
+{
+	MOUNT_EACH(wanted, FSTAB_FILE)
+		if (is_clustered(&wanted) && is_automatic(&wanted) && !is_mounted(&wanted))
+			fact_text_set(APPEND_TO(&facts->fstab, unmounted)->text, FACT_NAME_BYTES,
+				      wanted.point);
 	return 0;
 }

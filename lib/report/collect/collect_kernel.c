@@ -84,6 +84,16 @@ static bool has_unmanaged_dlm(void)
 	       lstat(UNIT_LINK_PREFIX "dlm.service", &st) && !access(DLM_UNIT_CGROUP, F_OK);
 }
 
+static void fence_error_read(struct kernel_facts *kernel)
+{
+	TEXT_AUTO *record = file_text(FENCE_ERROR_FILE);
+
+	if (record)
+		record[strcspn(record, "\n")] = '\0';
+	kernel->fence_error_nodeid = (uint32_t)strtoul(text_after(record, "node="), NULL, 10);
+	FACT_SET(kernel->fence_error, text_after(record, " error="));
+}
+
 int kernel_facts_read(struct node_facts *facts, struct cm_errmsg *)
 {
 	struct kernel_facts *kernel = &facts->kernel;
@@ -107,5 +117,6 @@ int kernel_facts_read(struct node_facts *facts, struct cm_errmsg *)
 	kernel->has_unmanaged_dlm = daemon_runs(facts, DAEMON_DLM_CONTROLD) && has_unmanaged_dlm();
 	lockspaces_read(facts);
 	dlm_ports_read(kernel);
+	fence_error_read(kernel);
 	return 0;
 }

@@ -13,6 +13,7 @@
 /* The device of cmirrorctl setup. Its agent is scripts/units/fence, and the real one follows. */
 #define FENCE_DEVICE		"power"
 #define FENCE_AGENT_KEY		"agent="
+#define FENCE_ERROR_FILE	"/run/cmirror/fence-error"	/* which that script writes */
 #define FENCE_NODES_MAX		128U
 
 /* It holds only digests of the agents' arguments, which may be secret. */

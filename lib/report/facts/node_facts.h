@@ -60,6 +60,9 @@ struct kernel_facts {
 	bool has_pacemaker_fenced, is_standby;	/* see doc/internals/pacemaker.md */
 	bool has_dlmd_socket;
 	char dlmd_start_error[FACT_TEXT_BYTES];
+	/* The fence agent's last error. It matters only while that node awaits its fencing. */
+	uint32_t fence_error_nodeid;
+	char fence_error[FACT_NAME_BYTES];
 	struct process_facts process[DAEMON_COUNT];
 	uint32_t lockspace_count, lock_holder_count, unreached_count, dlm_port;
 	uint32_t lock_holder[CLU_NODES_MAX];	/* a failed node stays one until it is fenced */
@@ -257,8 +260,14 @@ struct device_facts {
 	struct use_facts {		/* of a mirror, or of a device on one */
 		enum use_kind kind;
 		char mirror[FACT_NAME_BYTES], where[FACT_NAME_BYTES], type[FACT_WORD_BYTES];
-		bool is_clustered_type, has_nolock, is_automatic, waits_at_boot;
+		bool is_clustered_type, has_nolock, waits_at_boot;
 	} use[4 * CM_LOGS_MAX];
+};
+
+/* These are the mount points of the cluster file systems that fstab wants, and that are absent. */
+struct fstab_facts {
+	uint32_t unmounted_count;
+	struct fact_name unmounted[64];
 };
 
 /* The maps and controllers are those that LVM scans, except for the operating system's. */
@@ -295,8 +304,8 @@ struct view_facts {
 	X(MODULE_FILES, module_files) X(WITNESS, witness) X(COROSYNC, corosync) X(DLM, dlm) \
 	X(FENCE_QUEUE, fence_queue) X(HEARTBEAT, heartbeat) X(LVMLOCKD, lvmlockd) \
 	X(CMIRRORD, cmirrord) X(CLVMD, clvmd) X(LVM_VERSION, lvm_version) X(LVM_CONF, lvm_conf) \
-	X(PVS, pvs) X(LVS, lvs) X(VOLUMES, volumes) X(DEVICES, devices) X(QUEUEING, queueing) \
-	X(VIEW, view)
+	X(PVS, pvs) X(LVS, lvs) X(VOLUMES, volumes) X(DEVICES, devices) X(FSTAB, fstab) \
+	X(QUEUEING, queueing) X(VIEW, view)
 
 #define SECTION_ID(id, member) SECTION_##id,
 enum fact_section { FACT_SECTIONS(SECTION_ID) SECTION_COUNT };
@@ -343,6 +352,7 @@ struct node_facts {
 	struct lvs_facts lvs;
 	struct volume_facts volumes;
 	struct device_facts devices;
+	struct fstab_facts fstab;
 	struct queueing_facts queueing;
 	struct view_facts view;
 };

@@ -8,6 +8,7 @@
 #include "lib/report/survival.h"
 
 #define OLD_MS 10000U	/* the age of a report is shown from here on, or if it is a stand-in */
+#define LOST_TEXT "left the cluster, awaiting fencing"
 
 static const struct absence {
 	const char *word;
@@ -27,9 +28,11 @@ static const struct absence {
 	{ "refused", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, "clvmd is from an incompatible release",
 	  "upgrade the node with the older release, or stop its cmirrord and clvmd" },
 	{ "stopped", NODE_UNKNOWN, FINDING_DAEMON_DOWN, "clvmd is not running", NULL },
+	{ "no-cluster", NODE_UNKNOWN, FINDING_DAEMON_DOWN, "clvmd is not running, and there is no "
+	  "cluster", "build one with cmirrorctl setup; on a single node: systemctl start clvmd" },
 	{ "no-quorum", NODE_UNKNOWN, FINDING_NO_QUORUM, "waits for quorum",
 	  NO_QUORUM_AT_BOOT_ADVICE },
-	{ "lost", NODE_UNKNOWN, FINDING_NODE_LOST, "left the cluster, awaiting fencing", NULL },
+	{ "lost", NODE_UNKNOWN, FINDING_NODE_LOST, LOST_TEXT, NULL },
 	{ "apart", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, "outside this partition",
 	  "start the node, or restore the cluster network" },
 	{ "own-standby", NODE_UNKNOWN, FINDING_NODE_UNKNOWN, STANDBY_TEXT,
@@ -59,6 +62,19 @@ static struct view_node *node_add(struct merge *merge, const json_t *doc, uint64
 	return node;
 }
 
+/* Only the node that runs the agent knows why the fencing of the node @id fails. */
+static void fence_error_note(struct merge *merge, struct problem *problem, uint64_t id)
+{
+	EACH_REPORTER(node, merge) {
+		const struct reported_peer *peer = report_peer(node->report, id);
+
+		if (peer && *peer->fence_error)
+			problem_describe(merge, problem, SUBJECT_NODES,
+					 merge_text(merge, LOST_TEXT "; " FENCE_ERROR_FORMAT,
+						    peer->fence_error), FENCE_ERROR_ADVICE);
+	}
+}
+
 static void absence_note(struct merge *merge, struct view_node *node, const char *word)
 {
 	const struct absence *absence = absence_find(word);
@@ -67,11 +83,14 @@ static void absence_note(struct merge *merge, struct view_node *node, const char
 	node->state = absence->state;
 	node->reason = absence->reason;
 	merge->has_unknown |= node->state == NODE_UNKNOWN;
-	problem_describe(merge, problem, SUBJECT_NODES, absence->reason,
-			 absence->advice ?: finding_advice(absence->id, NULL, "clvmd").text);
+	if (!problem->text)
+		problem_describe(merge, problem, SUBJECT_NODES, absence->reason, absence->advice ?:
+				 finding_advice(absence->id, NULL, "clvmd").text);
 	problem_add(problem, SUBJECT_NODES, node->name);
-	if (absence->id == FINDING_NODE_LOST)
+	if (absence->id == FINDING_NODE_LOST) {
 		node->cause = problem;
+		fence_error_note(merge, problem, node->id);
+	}
 }
 
 static bool has_reported(const struct merge *merge, const char *name)

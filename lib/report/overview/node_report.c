@@ -245,6 +245,7 @@ static struct reported_peer peer_decode(struct dm_pool *, const char *id, const 
 		.doc = doc, .name = doc_text(doc, "name"), .id = strtoull(id, NULL, 10),
 		.votes = (uint32_t)doc_number(doc, "votes"), .is_member = doc_flag(doc, "member"),
 		.is_lost = doc_flag(doc, "lost"), .is_standby = doc_flag(doc, "standby"),
+		.fence_error = doc_text(doc, "fence_error"),
 	};
 }
 

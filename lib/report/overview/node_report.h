@@ -153,6 +153,7 @@ struct reported_finding {
 struct reported_peer {
 	const json_t *doc;
 	const char *name;
+	const char *fence_error;	/* or "" */
 	uint64_t id;
 	uint32_t votes;
 	bool is_member, is_lost, is_standby;

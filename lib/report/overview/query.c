@@ -109,6 +109,16 @@ static bool absent_nodes_add(json_t *answers)
 	return true;
 }
 
+/* Tells why clvmd does not run. */
+static const char *stop_word(json_t *answers)
+{
+	if (pacemaker_is_standby())
+		return "own-standby";
+	if (absent_nodes_add(answers))
+		return "no-quorum";
+	return access(COROSYNC_CONF_FILE, F_OK) ? "no-cluster" : "stopped";
+}
+
 /* Without clvmd, this node does not know its id. */
 static void failure_add(json_t *answers, int result)
 {
@@ -117,8 +127,7 @@ static void failure_add(json_t *answers, int result)
 	char name[256] = "";
 
 	if (result == -ECONNREFUSED)
-		word = pacemaker_is_standby() ? "own-standby" :
-		       absent_nodes_add(answers) ? "no-quorum" : "stopped";
+		word = stop_word(answers);
 	(void)gethostname(name, sizeof(name) - 1);
 	doc_set_text(answer, "name", name);
 	doc_set_text(answer, "error", word);

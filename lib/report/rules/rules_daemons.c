@@ -44,6 +44,8 @@ static void down_raise(struct judge *j, enum daemon_id id)
 		judge_raise(j, FINDING_NODE_DOWN, STANDBY_TEXT " on this node\n" STANDBY_ADVICE);
 	else if (facts->kernel.is_standby)
 		judge_skip(j, "%s runs only while Pacemaker uses this node", name);
+	else if (lacks_quorum(facts) && !facts->kernel.lockspace_count)
+		judge_skip(j, "%s starts only with quorum", name);
 	else if (is_resource)
 		judge_raise(j, FINDING_DAEMON_DOWN, "%s is not running\nit is a resource of "
 			    "Pacemaker: see pcs status", name);

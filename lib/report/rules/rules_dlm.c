@@ -196,6 +196,18 @@ static void devices_judge(struct judge *j, const struct file_facts *files)
 			    "which may have loaded other fence devices");
 }
 
+static void unfenced_raise(struct judge *j, const struct cluster_node *node)
+{
+	const struct kernel_facts *kernel = &j->facts->kernel;
+
+	if (kernel->fence_error_nodeid == node->id)
+		judge_raise(j, FINDING_NODE_LOST, "%s is not fenced yet: " FENCE_ERROR_FORMAT "\n"
+			    FENCE_ERROR_ADVICE, node->name, kernel->fence_error);
+	else
+		judge_raise(j, FINDING_NODE_LOST, "%s is not fenced yet: locks and recovery wait",
+			    node->name);
+}
+
 void check_fencing(struct judge *j)
 {
 	const struct node_facts *facts = j->facts;
@@ -216,8 +228,7 @@ void check_fencing(struct judge *j)
 		fencing_off_raise(j, "enable_startup_fencing");
 	/* Without quorum, dlm_controld names the majority, which is likely alive. */
 	if (unfenced && !lacks_quorum(facts))
-		judge_raise(j, FINDING_NODE_LOST, "%s is not fenced yet: locks and recovery wait",
-			    unfenced->name);
+		unfenced_raise(j, unfenced);
 	if (facts->corosync.cluster.node_count == 1) {
 		judge_ok(j, "there is no other node to fence");
 		return;

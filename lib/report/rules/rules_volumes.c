@@ -123,14 +123,6 @@ static void cluster_mount_judge(struct judge *j, const struct use_facts *use)
 					"--fence-after 60", use->where, use->type, vg->text);
 }
 
-static bool is_mounted(const struct node_facts *facts, const char *where)
-{
-	EACH_OF(use, &facts->devices, use)
-		if (use->kind == USE_MOUNT && !strcmp(use->where, where))
-			return true;
-	return false;
-}
-
 static void use_judge(struct judge *j, const struct use_facts *use)
 {
 	const char *mirror = use->mirror;
@@ -146,11 +138,6 @@ static void use_judge(struct judge *j, const struct use_facts *use)
 			judge_raise_for(j, FINDING_NO_NETDEV, mirror, "%s on %s is in /etc/fstab "
 					"without _netdev: the boot waits for it and times out\nadd "
 					"that option", use->where, mirror);
-		if (use->is_clustered_type && use->is_automatic &&
-		    !is_mounted(j->facts, use->where))
-			judge_raise(j, FINDING_NOT_MOUNTED, "%s is in /etc/fstab, and not mounted: "
-				    "programs write to the local disk there\nmount %s", use->where,
-				    use->where);
 	} else if (use->is_clustered_type && !use->has_nolock) {
 		cluster_mount_judge(j, use);
 	} else if (!is_exclusive(j->facts, mirror)) {
@@ -165,6 +152,12 @@ void check_mounts(struct judge *j)
 {
 	struct names mounted = {};
 
+	/* Nothing can be mounted without quorum, which has a check of its own. */
+	if (!lacks_quorum(j->facts))
+		EACH_OF(point, &j->facts->fstab, unmounted)
+			judge_raise(j, FINDING_NOT_MOUNTED, "%s is in /etc/fstab, and not mounted: "
+				    "programs write to the local disk there\n%s", point->text,
+				    finding_advice(FINDING_NOT_MOUNTED, NULL, point->text).text);
 	if (!judge_wants(j, SECTION_DEVICES, "the devices"))
 		return;
 	EACH_OF(use, &j->facts->devices, use) {

@@ -49,6 +49,14 @@ finding_capacity() {
 	ended
 }
 
+finding_not_mounted() {
+	on 2 "echo '/dev/vg/data /mnt gfs2 defaults 0 0' >> /etc/fstab"
+	raised 'n2: /mnt is in /etc/fstab, and not mounted'
+	advises 'mount /mnt; .* the option noauto'
+	on 2 sed -i '/gfs2/s/defaults/noauto/' /etc/fstab
+	ended
+}
+
 finding_vg_full() {
 	on_all "mkdir -p /etc/cmirror && echo 'capacity_warning = 90' >> /etc/cmirror/cmirror.conf"
 	on 1 lvcreate -qq -an -Zn -l 100%FREE -n filler vg
