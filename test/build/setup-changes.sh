@@ -156,6 +156,22 @@ like 'looks for open LVs before it unmounts, and ends the queueing' "$(xargs <<<
 	'look for LVs .*unmount .* remove /etc/multipath/conf.d/cmirror-vg.conf'
 down "member(3) | $away" agent --yes
 like 'not while an array is away' "$(xargs <<< "$said")" 'b is away .* nothing was changed'
+# down_without FILTER: takes down a cluster of two, one of which does not answer.
+down_without() {
+	nodes 'member(2) | .files["/etc/corosync/corosync.conf"] |=
+		(sub("node-1"; "10.0.0.1") | sub("node-2"; "gone")) | '"$1"
+	sed "$two; s/node-2/gone/" "$data/agent.plan" > "$SETUP_NODES/two.plan"
+	said=$("$CM_TOP_BUILDDIR/tools/cmirrorctl" setup take-down --yes "$SETUP_NODES/two.plan" \
+		2>&1 | xargs)
+}
+down_without '.members = ids(1)'
+like 'the survivor of two goes down alone' "$said" 'gone does not answer.* Cluster .* is down'
+down_without '.members = ids(1) | .lock_holders = ids(2)'
+like 'not before the other is fenced' "$said" 'gone has failed, and is not fenced .*was changed$'
+down_without .
+like 'or while that runs' "$said" 'gone, which runs in the cluster.*nothing was changed$'
+down_without '.cluster = "" | .lockspaces = {}'
+like 'or if no cluster can tell' "$said" 'gone: cannot log in.*nothing was changed$'
 down site_member sites --dry-run --erase
 is 'unless told otherwise' "$(grep -oE 'vgremove|erase.*' <<< "$said" | xargs)" \
 	"vgremove erase $(echo /dev/mapper/{a,b}) erase $(echo /dev/mapper/hb{1,2,3})"
@@ -173,11 +189,35 @@ is 'setup takes the VG again' "$(grep -oE 'vgcreate|lvcreate|mkfs|deltag.*' <<< 
 # fenced NODE_ID: what the agent gets, while dlm_controld still passes the old arguments.
 fenced() {
 	printf '%s\n' password=old "node=$1" ip=old fail_time=7 |
-		"$CM_TOP_SRCDIR/scripts/units/fence" "$SETUP_NODES/dlm.conf" 2>&1 | paste -sd' '
+		"$CM_TOP_SRCDIR/scripts/units/fence" "$SETUP_NODES/dlm.conf" "$record" |
+		paste -sd' '
 }
+# recorded TEXT: prints the record of the agent's error, which is written after the agent has ended.
+recorded() {
+	for _ in {1..300}; do
+		! grep -sF "$1" "$record" || return 0
+		sleep 0.1
+	done
+}
+record=$SETUP_NODES/fence-error
 printf '%s\n' 'device pdu false' 'connect pdu node=1 plug=1' '' \
 	'device power /usr/libexec/cmirror/fence agent=cat password=$(x)\n*' \
 	'connect power node=12 ip=twelve' 'connect power node=1 ip=one' > "$SETUP_NODES/dlm.conf"
 is 'the fence helper reads the file' "$(fenced 1)" 'password=$(x)\n* ip=one node=1 fail_time=7'
-like 'and fences no other node' "$(fenced 2)" 'has no line "connect power node=2"'
+like 'and fences no other node' "$(fenced 2)$(recorded node=2)" \
+	'^node=2 fail_time=7 error=.*has no line "connect power node=2"$'
+install /dev/stdin "$SETUP_NODES/agent" << 'END'
+#!/bin/sh
+printf '%s\n' debug '' '2027-01-02 03:04:05,678 ERROR: 1 login failed' "$(paste -sd,)" '' >&2
+exit 3
+END
+printf '%s\n' "device power $SETUP_NODES/agent username=ad* password=ad*min lanplus=1" \
+	'connect power node=1 ip=bmc' > "$SETUP_NODES/dlm.conf"
+"$CM_TOP_SRCDIR/scripts/units/fence" "$SETUP_NODES/dlm.conf" "$record" <<< $'node=1\nfail_time=8'
+is "the helper has the agent's status" $? 3
+is "and keeps its error without the arguments' values" "$(recorded fail_time=8)" \
+	"node=1 fail_time=8 error=ERROR: 1 login failed $(printf '%s,' {username,password}='***' \
+		lanplus=1 'ip=***' node=1)fail_time=8"
+"$CM_TOP_SRCDIR/scripts/units/fence" "$SETUP_NODES/dlm.conf" /nowhere/record <<< node=1
+is 'the agent runs without a place for the record' $? 3
 tap_done

@@ -264,7 +264,7 @@ json_t *facts_collect(const json_t *request)
 
 	(void)uname(&host);
 	doc_set_number(facts, "format", FACTS_FORMAT);
-	doc_set_text(facts, "hostname", text_part(host.nodename, strcspn(host.nodename, ".")));
+	doc_set_text(facts, "hostname", text_short_host(host.nodename));
 	doc_set_text(facts, "machine_id", line_of("/etc/machine-id"));
 	doc_set_text(facts, "boot_id", line_of("/proc/sys/kernel/random/boot_id"));
 	doc_set(facts, "is_root", json_boolean(!geteuid()));

@@ -94,11 +94,25 @@ static const char *address_find(const struct layout *layout, const struct plan_h
 	return found;
 }
 
+/* The address that @node has in the cluster, or NULL. It serves if no other node is left to ask. */
+static const char *configured_address(const struct layout_node *node)
+{
+	struct corosync_conf conf;
+
+	if (!node->is_configured || node->plan->address)
+		return NULL;
+	corosync_conf_read(facts_file(node->facts, COROSYNC_CONF), &conf);
+	EACH_OF(listed, &conf, node)
+		if (set_has(node->facts->addresses, listed->address))
+			return listed->address;
+	return NULL;
+}
+
 static void node_address_find(struct layout *layout, struct layout_node *node)
 {
 	const struct layout_node *first = layout->node;
 
-	node->address = address_find(layout, node->plan, node->facts);
+	node->address = address_find(layout, node->plan, node->facts) ?: configured_address(node);
 	if (!node->address)
 		layout_refuse(layout, "%s: %s is none of its addresses: give the one on the "
 			      "cluster network with \"address %s: IP\"", node->name,
@@ -194,10 +208,16 @@ static const struct plan *kept_plan_of(const struct layout *layout)
 	return kept;
 }
 
-bool layout_node_is_named(const struct layout_node *node, const char *name)
+/* Is @name a name or an address of @node? */
+static bool node_is_named(const struct layout_node *node, const char *name)
 {
 	return !strcasecmp(name, node->name) || set_has(node->facts->addresses, name) ||
-	       !strcasecmp(text_part(name, strcspn(name, ".")), node->hostname);
+	       !strcasecmp(text_short_host(name), node->hostname);
+}
+
+bool layout_node_is_listed(const struct layout_node *node, const struct corosync_node *listed)
+{
+	return node_is_named(node, listed->name) || node_is_named(node, listed->address);
 }
 
 /* ---- secrets ---- */
@@ -284,7 +304,7 @@ static int cluster_conf_read(const struct layout_node *node, struct o2cb_conf *c
 static bool cluster_conf_lists(const struct o2cb_conf *conf, const struct layout_node *node)
 {
 	for (uint32_t nr = 0; nr < HB_NODES; nr++)
-		if (conf->nodes & hb_bit(nr) && layout_node_is_named(node, conf->node[nr].name))
+		if (conf->nodes & hb_bit(nr) && node_is_named(node, conf->node[nr].name))
 			return true;
 	return false;
 }
@@ -333,7 +353,7 @@ static void nodes_list(const struct plan *plan, const struct survey *survey, str
 	for (unsigned int i = 0; i < plan->node_count; i++)
 		layout->node[i] = (struct layout_node){
 			.plan = &plan->node[i], .name = plan->node[i].name,
-			.hostname = text_part(plan->node[i].name, strcspn(plan->node[i].name, ".")),
+			.hostname = text_short_host(plan->node[i].name),
 			.facts = &survey->node[i], .is_absent = survey->is_absent[i] };
 }
 
@@ -355,8 +375,7 @@ bool layout_of_fencing(const struct plan *plan, const struct survey *survey, str
 	layout->quorum_address = conf->quorum_host;
 	EACH_OF(node, layout, node) {
 		EACH_OF(listed, conf, node)
-			if (layout_node_is_named(node, listed->name) ||
-			    layout_node_is_named(node, listed->address))
+			if (layout_node_is_listed(node, listed))
 				node->id = listed->id;
 		if (!node->id)
 			return false;

@@ -98,8 +98,7 @@ const char *layout_cluster_conf(const struct layout *layout, struct cm_errmsg *e
 void layout_refuse(struct layout *layout, const char *fmt, ...) CM_PRINTF(2, 3);
 void layout_warn(struct layout *layout, const char *fmt, ...) CM_PRINTF(2, 3);
 void layout_differ(struct layout *layout, const char *fmt, ...) CM_PRINTF(2, 3);
-/* Is @name a name or an address of @node? */
-bool layout_node_is_named(const struct layout_node *node, const char *name);
+bool layout_node_is_listed(const struct layout_node *node, const struct corosync_node *listed);
 void layout_corosync_derive(struct layout *layout);
 void layout_requirements_check(struct layout *layout);
 bool layout_node_wants_module(const struct layout_node *node);

@@ -12,7 +12,7 @@ static const char *leaver_name(const struct layout *layout, const struct corosyn
 {
 	EACH_OF(node, layout->kept, node)
 		if (!strcmp(node->name, listed->address) ||
-		    !strcasecmp(text_part(node->name, strcspn(node->name, ".")), listed->name))
+		    !strcasecmp(text_short_host(node->name), listed->name))
 			return node->name;
 	return *listed->name ? listed->name : listed->address;
 }
@@ -63,8 +63,7 @@ static void node_compare(struct layout *layout, struct layout_node *node,
 static bool listed_node_match(struct layout *layout, const struct corosync_node *listed)
 {
 	EACH_OF(node, layout, node) {
-		if (node->id || !(layout_node_is_named(node, listed->name) ||
-				  layout_node_is_named(node, listed->address)))
+		if (node->id || !layout_node_is_listed(node, listed))
 			continue;
 		node_compare(layout, node, listed);
 		return true;

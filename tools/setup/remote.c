@@ -57,7 +57,7 @@ static bool is_this_host(const char *host)
 	struct addrinfo *found;
 	struct utsname self;
 	bool is_own = !uname(&self) && (!strcasecmp(host, self.nodename) ||
-		!strcasecmp(host, text_part(self.nodename, strcspn(self.nodename, "."))));
+		!strcasecmp(host, text_short_host(self.nodename)));
 
 	if (is_own || getaddrinfo(host, NULL, &(struct addrinfo){}, &found))
 		return is_own;

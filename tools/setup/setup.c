@@ -113,6 +113,12 @@ static const char *leaver_names(void)
 	return names;
 }
 
+static void warnings_print(void)
+{
+	TEXT_EACH_LINE(line, layout.warnings)
+		printf("Warning: %s\n", line);
+}
+
 static const char *steps_apply(const struct steps *steps)
 {
 	const char *problems = apply_changes(steps);
@@ -157,8 +163,7 @@ static const char *build(struct setup_options options)
 
 	if (problems)
 		return text_printf("%s%s", problems, fencing_change(options.is_dry_run));
-	TEXT_EACH_LINE(line, layout.warnings)
-		printf("Warning: %s\n", line);
+	warnings_print();
 	differences = !layout.differences ? NULL :
 		text_printf("%ssetup leaves these differences from the plan to you\n",
 			    layout.differences);
@@ -242,13 +247,31 @@ bool setup_build(const char *path, struct setup_options options)
 			     build_by_questions(options.is_dry_run));
 }
 
+/*
+ * Examines the cluster without the nodes that do not answer, because one of two could not be
+ * removed first. They then count as leavers, which must be dead and fenced.
+ */
+static const char *examine_survivors(void)
+{
+	const char *problems = examine();
+	unsigned int count = 0;
+
+	for (unsigned int i = 0; i < plan.node_count; i++)
+		if (!survey.is_absent[i])
+			plan.node[count++] = plan.node[i];
+	if (!count || count == plan.node_count)
+		return problems;
+	plan.node_count = count;
+	/* Without a cluster, nothing shows that the absent nodes have stopped using the LUNs. */
+	return examine() ?: layout.reference && layout.reference->is_member ? NULL : problems;
+}
+
 static const char *take_down_obstacle(bool erases)
 {
-	if (plan.fencing == FENCING_PACEMAKER)
-		return "Pacemaker runs this cluster: take it down with pcs or crm\n";
-	if (leaver_names())
-		return text_printf("the plan lacks %s: add it, or remove it first with cmirrorctl "
-				   "setup\n", leaver_names());
+	EACH_OF(leaver, &layout, leaver)
+		if (leaver->is_reachable)
+			return text_printf("the plan lacks %s: add it, or remove it first with "
+					   "cmirrorctl setup\n", leaver->name);
 	if (layout.vg && !hosts_with_vg(&layout) && !layout_vg_is_taken_down(&layout))
 		return "no node has started the VG: run cmirrorctl setup first\n";
 	EACH_OF(lun, &layout, lun)
@@ -262,11 +285,15 @@ static const char *take_down_obstacle(bool erases)
 
 static const char *take_down(struct setup_options options)
 {
-	const char *problems = examine() ?: take_down_obstacle(options.erases);
+	const char *problems;
 	struct steps steps;
 
+	if (plan.fencing == FENCING_PACEMAKER)
+		return "Pacemaker runs this cluster: take it down with pcs or crm\n" UNCHANGED;
+	problems = examine_survivors() ?: take_down_obstacle(options.erases);
 	if (problems)
 		return text_printf("%s" UNCHANGED, problems);
+	warnings_print();
 	steps = steps_of_take_down(&layout, options.erases);
 	if (options.is_dry_run) {
 		apply_show(&steps);

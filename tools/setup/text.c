@@ -65,6 +65,11 @@ void text_join(const char **text, const char *separator, const char *item)
 	text_add(text, "%s%s", *text && **text ? separator : "", item);
 }
 
+const char *text_short_host(const char *name)
+{
+	return text_part(name, strcspn(name, "."));
+}
+
 const char *text_trim(const char *text, const char *set)
 {
 	size_t len;

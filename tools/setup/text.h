@@ -33,6 +33,8 @@ void text_join(const char **text, const char *separator, const char *item);
 const char *text_part(const char *text, size_t len);
 /* Without the characters of @set at both ends. */
 const char *text_trim(const char *text, const char *set);
+/* A host's name without its domain. */
+const char *text_short_host(const char *name);
 /* As one word for the shell. */
 const char *text_quote(const char *text);
 /* An IP address in numbers, or "" for anything else. */
