@@ -130,8 +130,12 @@ fence_ipmilan lanplus=1 username=admin password=s3cret.fence node-1: ip=bmc1.fen
 vg: vg.gfs2 data: all /srv/data.mail: ops@example.com\$"
 nodes 'del(.luns[].ids)'
 like 'LUNs that name no array get a name' \
-	"$(asked alpha '' 'node-1 node-2' '' '1 2' x y '' '' s ip=1 ip=2 '' '' '')" \
-	'^status 0 .*luns x: /dev/mapper/a.luns y: /dev/mapper/b.fence'
+	"$(asked alpha '' 'node-1 node-2' '' '1 2' '' '' s ip=1 ip=2 '' '' '')" \
+	'^status 0 .*luns array1: /dev/mapper/a.luns array2: /dev/mapper/b.fence'
+nodes 'del(.luns[].ids, .programs.sendmail) | .luns[].size_mib = 1024'
+like 'from the user if there are more than two; and no mail without sendmail' \
+	"$(asked alpha '' 'node-1 node-2' '' '1 2 3' x y x '' '' s ip=1 ip=2 '' '' root)" \
+	'^status 0 .*luns x: /dev/mapper/a.luns y: /dev/mapper/b.luns x: .*/hb1.fence.*vg: vg$'
 nodes
 like 'and heartbeat for two sites' \
 	"$(asked alpha 'east west' node-1 node-2 node-5 1 3 '' '2 4 5' '' '' '')" \

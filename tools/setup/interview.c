@@ -189,7 +189,25 @@ static void paths_line_ask(struct interview *in, const char *key, const char *qu
 		continue;
 }
 
-/* Without sites, LUNs that do not name their arrays need a name from the administrator. */
+/* Two LUNs that were given as those of two arrays leave nothing to ask. */
+static const char *array_names_ask(struct interview *in, const char *paths)
+{
+	bool is_pair = strchr(paths, ' ') && strchr(paths, ' ') == strrchr(paths, ' ');
+	unsigned int nr = 0;
+
+	if (is_pair)
+		printf("Setup cannot tell their arrays, and relies on you that they are two.\n");
+	TEXT_EACH_WORD(path, paths, " ") {
+		const char *name = is_pair ? text_printf("array%u", ++nr) :
+			ask(in, text_printf("A name for the array of %s", path), NULL);
+
+		if (!line_take(in, key_of("luns", name), path))
+			return "";
+	}
+	return NULL;
+}
+
+/* Without sites, LUNs that do not name their arrays need names in the plan. */
 static const char *plain_luns_ask(struct interview *in)
 {
 	const char *paths = paths_ask(in, "Numbers of the LUNs for the VG, from two arrays");
@@ -203,14 +221,11 @@ static const char *plain_luns_ask(struct interview *in)
 		first = first ?: lun ? lun->array : NULL;
 		has_two |= lun && !text_equal(lun->array, first);
 	}
-	if (!needs_names)
-		return !has_two ? "these LUNs are on one array, and a mirror needs two\n" :
-		       line_take(in, "luns", paths) ? NULL : "";
-	TEXT_EACH_WORD(path, paths, " ")
-		if (!line_take(in, key_of("luns", ask(in, text_printf(
-			"A name for the array of %s", path), NULL)), path))
-			return "";
-	return NULL;
+	if (needs_names)
+		return array_names_ask(in, paths);
+	if (!has_two)
+		return "these LUNs are on one array, and a mirror needs two\n";
+	return line_take(in, "luns", paths) ? NULL : "";
 }
 
 static const char *luns_ask(struct interview *in)
@@ -278,6 +293,18 @@ static void gfs2_ask(struct interview *in)
 			return;
 }
 
+/* An address would only be refused if a node cannot send mail. */
+static void mail_ask(struct interview *in)
+{
+	for (unsigned int i = 0; i < in->plan.node_count && !in->has_ended; i++)
+		if (!facts_program(&in->survey.node[i], "sendmail")) {
+			printf("For mail about problems, install msmtp-mta or postfix on all "
+			       "nodes, and add \"mail: ADDRESS\" to the plan.\n");
+			return;
+		}
+	line_ask(in, "mail", "Address for mail about problems, if any", "");
+}
+
 /* The plan is complete now. What is still wrong may also be a matter of the nodes. */
 static const char *volumes_ask(struct interview *in)
 {
@@ -285,7 +312,7 @@ static const char *volumes_ask(struct interview *in)
 
 	line_ask(in, "vg", "Name of the VG", "vg");
 	gfs2_ask(in);
-	line_ask(in, "mail", "Address for mail about problems, if any", "");
+	mail_ask(in);
 	problems = in->has_ended ? NULL : in->try_plan(in->text);
 	problems_print(problems);
 	return problems && strchr("yY", *ask(in, "Answer these questions again? [y/n]", NULL)) ?
