@@ -80,7 +80,8 @@ void cml_coordinator_set(struct cml *log, uint32_t nodeid)
 
 /*
  * Nobody waits for this coordinator, and the disk says what memory says: a bit that is out of sync
- * on disk only would be out of sync again for everybody.
+ * on disk only would be out of sync again for everybody. The lock must be free at once, because a
+ * late write may end only with a commit, for which the heir would need that lock.
  */
 static bool is_at_rest(const struct cml *log)
 {
@@ -92,7 +93,8 @@ static bool is_at_rest(const struct cml *log)
 	if (!log->cfg.is_core && !cml_pages_are_written(&log->oos_pages))
 		return false;
 	return !log->oos_count && log->take.step == CML_TAKE_DONE && !cml_transfer_open(log) &&
-	       !cml_unproven_count(log) && cml_sb_is_durable(log) && !legs_copied_await_tick(log);
+	       !cml_unproven_count(log) && cml_sb_is_durable(log) &&
+	       !legs_copied_await_tick(log) && !cml_own_covers_io(log);
 }
 
 void cml_handover_pump(struct cml *log)

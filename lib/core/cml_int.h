@@ -795,6 +795,8 @@ void cml_open_abort(struct cml *log);
 bool cml_open_has_failed(const struct cml *log); /* we found it, and its device does not answer */
 void cml_open_again(struct cml *log); /* a request of it has come to nothing */
 void cml_own_ask(struct cml *log);
+/* Is a request under way that keeps the oos lock from being released? */
+bool cml_own_covers_io(const struct cml *log);
 void cml_own_drop_pump(struct cml *log);
 void cml_own_lost_need(struct cml *log); /* we need the oos lock no longer */
 void cml_owned(struct cml *log, int result);

@@ -58,26 +58,30 @@ void cml_own_ask(struct cml *log)
 }
 
 /*
- * Hazard L7: nothing of ours may land after the lock has gone. But for the own slot, if we have
- * only handed over: on a busy mirror its pages are never all at rest.
+ * Hazard L7: nothing of ours may land after the lock has gone. But for what every member does
+ * without it, if we have only handed over: on a busy mirror the slot's pages are never all at rest,
+ * and a test may hang on the very leg that the next coordinator has to drop.
  */
 static bool is_covered(const struct cml *log, const struct cml_io *io)
 {
 	bool is_own = io->kind == CML_IO_SLOT || io->kind == CML_IO_SLOT_READ ||
-		      io->kind == CML_IO_PROBE;
+		      io->kind == CML_IO_PROBE || io->kind == CML_IO_TEST;
 
 	return io->is_used && !(is_own && cml_is_whole(log) && log->leave.step == CML_LEAVE_NONE);
 }
 
+bool cml_own_covers_io(const struct cml *log)
+{
+	for (uint32_t i = 0; i < CML_IO_MAX; i++)
+		if (is_covered(log, &log->io[i]))
+			return true;
+	return false;
+}
+
 void cml_own_drop_pump(struct cml *log)
 {
-	uint32_t i;
-
-	if (!log->own_drop)
+	if (!log->own_drop || cml_own_covers_io(log))
 		return;
-	for (i = 0; i < CML_IO_MAX; i++)
-		if (is_covered(log, &log->io[i]))
-			return;
 	log->own_drop = false;
 	cmn_fx(log->cmn, log, CMN_FX_DISOWN);
 }

@@ -4,7 +4,7 @@
  * because a member with a lower id is there.
  */
 #include "test/lib/tap.h"
-#include "test/trace/prologue.h"
+#include "test/trace/legs_script.h"
 #include "test/trace/trace.h"
 
 /* Without it nobody would be let in, and nothing merged, until somebody mends node 1's path. */
@@ -190,6 +190,27 @@ static const char lower_waits[] =
 	"roles 2\n"
 	"> 2 coordinator 2\n";
 
+/* The last page after a resync hangs on a copy. Its failure lets node 2 come to rest. */
+static const char late_write[] =
+	"regions 1\n"
+	"logapart\n"
+	START_2 ACTIVATE(2) ACTIVATE(1)
+	"legs 1 ...\n"
+	DO("wait 1000")
+	"work 1 ...\n"
+	"setsync 1 0 1 ...\n"
+	"flushed 1 ...\n"
+	"deliver ...\n"
+	"disk 2 ...\n"
+	"deliver ...\n"
+	"disk 2 2 ...\n"
+	DO("hang 2")
+	DO("error 2 2")
+	IS("states 1", "current failed")
+	IS("roles 1", "1 coordinator 2")
+	DO("land 2")
+	IS("roles 1", "1 coordinator 1");
+
 int main(void)
 {
 	trace_play("a coordinator whose log fails hands over", log_fails);
@@ -201,5 +222,6 @@ int main(void)
 	trace_play("a new member whose log fails says so again", again);
 	trace_play("the lock does not wait for marks", busy);
 	trace_play("not while anything is out of sync", lower_waits);
+	trace_play("or a late write would keep the lock from the commit", late_write);
 	return tap_done();
 }
