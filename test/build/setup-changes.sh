@@ -218,6 +218,10 @@ is "the helper has the agent's status" $? 3
 is "and keeps its error without the arguments' values" "$(recorded fail_time=8)" \
 	"node=1 fail_time=8 error=ERROR: 1 login failed $(printf '%s,' {username,password}='***' \
 		lanplus=1 'ip=***' node=1)fail_time=8"
-"$CM_TOP_SRCDIR/scripts/units/fence" "$SETUP_NODES/dlm.conf" /nowhere/record <<< node=1
+"$CM_TOP_SRCDIR/scripts/units/fence" "$SETUP_NODES/dlm.conf" /nowhere/record \
+	<<< $'node=1\nfail_time=9'
 is 'the agent runs without a place for the record' $? 3
+said=$("$CM_TOP_SRCDIR/scripts/units/fence" "$SETUP_NODES/dlm.conf" "$record" <<< node=1 2>&1)
+like 'a question for the power status leaves the record alone' "$(< "$record") ${said//$'\n'/ }" \
+	'^node=1 fail_time=8 .* debug '
 tap_done
