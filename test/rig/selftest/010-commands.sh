@@ -24,6 +24,9 @@ fails on 1 'sleep 0.1; false'
 head -c 3000000 /dev/urandom > "$RIG_DIR/data"
 on 1 -i cat < "$RIG_DIR/data" | cmp - "$RIG_DIR/data"
 on 1 cat /host/data | cmp - "$RIG_DIR/data"
+# Input that the command never reads costs neither its output nor its status.
+[ "$(on 1 -i head -c 3000000 /host/data < /dev/zero | wc -c)" = 3000000 ]
+[ "$(status_of on 1 -i exit 3 < /dev/zero)" = 3 ]
 on 1 -i true < "$RIG_DIR/data"
 
 # a daemon keeps stdout open: the command ends all the same, the daemon lives on

@@ -285,6 +285,10 @@ static void serve(int sock)
 	while (pump_out(&s, &s.err, 'E'))
 		;
 	rig_send(s.sock, 'X', &status, sizeof(status));
+	/* Closing with unread input would reset the connection, and drop what is not sent yet. */
+	shutdown(s.sock, SHUT_WR);
+	while (read(s.sock, s.pending, sizeof(s.pending)) > 0)
+		;
 	_exit(0);
 }
 
