@@ -2,7 +2,6 @@
 #include "lib/report/reply.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -100,14 +99,6 @@ int reply_ask_by(struct reply *reply, const char *path, const char *request, uin
 	reply->is_open = false;
 	return ctl_client_call_by(path, request, end_ms, reply_add, reply, err) ?:
 	       reply_check(reply, path, err);
-}
-
-void reply_add_number(struct reply *reply, const char *key, uint64_t number)
-{
-	char text[24];
-
-	(void)snprintf(text, sizeof(text), "%" PRIu64, number);
-	reply_add(reply, key, text);
 }
 
 void reply_free(struct reply *reply)

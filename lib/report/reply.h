@@ -41,7 +41,6 @@ int reply_ask_by(struct reply *reply, const char *path, const char *request, uin
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 /* Append one line, as a ctl_line_fn: @reply is a struct reply. */
 void reply_add(void *reply, const char *key, const char *value);
-void reply_add_number(struct reply *reply, const char *key, uint64_t number);
 void reply_free(struct reply *reply);
 /* Declares a reply that is freed at the end of its block. */
 #define REPLY_AUTO [[gnu::cleanup(reply_free)]] struct reply

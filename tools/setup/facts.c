@@ -218,6 +218,16 @@ static void lvm_add(json_t *facts, const struct node_facts *node, const json_t *
 		doc_set(facts, "luns", facts_luns(request, node));
 }
 
+static void programs_add(json_t *facts, const json_t *names)
+{
+	char path[PATH_MAX];
+
+	DOC_EACH(name, names)
+		if (program_find(doc_string(name), getenv("PATH") ?: "", path))
+			doc_set_text(doc_child(facts, "programs"), doc_string(name),
+				     text_escape(path));
+}
+
 static const char *words_of(const json_t *strings)
 {
 	const char *words = "";
@@ -229,11 +239,9 @@ static const char *words_of(const json_t *strings)
 
 static void commands_add(json_t *facts, const json_t *request)
 {
-	enum { QDEVICE, PROGRAMS, MOUNT_POINTS, COUNT };
+	enum { QDEVICE, MOUNT_POINTS, COUNT };
 	const struct question question[COUNT] = {
 		[QDEVICE] = PROGRAM("corosync-qdevice-tool", "-s"),
-		[PROGRAMS] = PROGRAM("sh", "-c", "for p in $0; do echo $p=$(command -v $p); done",
-				     words_of(doc_get(request, "programs"))),
 		[MOUNT_POINTS] = PROGRAM("sh", "-c", (MOUNT_POINTS_SCRIPT),
 					 words_of(doc_get(request, "mount_points"))),
 	};
@@ -244,13 +252,6 @@ static void commands_add(json_t *facts, const json_t *request)
 		if (text_starts(line, "Tie-breaker:"))
 			doc_set_number(facts, "tie_breaker",
 				       strtoul(line + strcspn(line, "0123456789"), NULL, 10));
-	TEXT_EACH_LINE(line, answer[PROGRAMS].text) {
-		const char *path = strchr(line, '=');
-
-		if (path && path[1])
-			doc_set_text(doc_child(facts, "programs"),
-				     text_part(line, (size_t)(path - line)), text_escape(path + 1));
-	}
 	mount_points_add(facts, answer[MOUNT_POINTS].text);
 	for (size_t i = 0; i < COUNT; i++)
 		free(answer[i].text);
@@ -276,6 +277,7 @@ json_t *facts_collect(const json_t *request)
 	cluster_add(facts, node);
 	lvm_add(facts, node, request);
 	watchdog_add(facts, doc_text(request, "watchdog"));
+	programs_add(facts, doc_get(request, "programs"));
 	commands_add(facts, request);
 	return facts;
 }

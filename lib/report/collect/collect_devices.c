@@ -107,7 +107,8 @@ static bool is_mounted(const struct mount_entry *wanted)
 int fstab_facts_read(struct node_facts *facts, struct cm_errmsg *)
 {
 	MOUNT_EACH(wanted, FSTAB_FILE)
-		if (is_clustered(&wanted) && is_automatic(&wanted) && !is_mounted(&wanted))
+		if (is_clustered(&wanted) && is_automatic(&wanted) && !is_mounted(&wanted) &&
+		    HAS_ROOM(&facts->fstab, unmounted))
 			fact_text_set(APPEND_TO(&facts->fstab, unmounted)->text, FACT_NAME_BYTES,
 				      wanted.point);
 	return 0;
