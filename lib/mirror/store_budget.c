@@ -6,7 +6,7 @@
 #include <sys/param.h>
 
 #include "lib/metadata/free_extents.h"
-#include "lib/metadata/pv_place.h"
+#include "lib/metadata/pv_division.h"
 
 struct budget_pv {
 	const char *uuid, *domain;
@@ -103,11 +103,32 @@ static bool take(struct store_budget *budget, uint32_t leg, uint64_t extents)
 	}
 }
 
+/* Otherwise the first leg could take the domain that only a later one needs. */
+static void domains_divide(struct store_budget *budget, uint32_t legs, uint64_t extents)
+{
+	struct pv_room *room = calloc(budget->count, sizeof(*room));
+	struct pv_division division = { room, budget->count, legs, .extents = extents };
+
+	for (uint32_t i = 0; room && i < budget->count; i++) {
+		const struct budget_pv *pv = &budget->pv[i];
+
+		room[i] = (struct pv_room){
+			.domain = pv->domain, .leg = (uint32_t)ffs((int)pv->legs),
+			.free_extents = pv->legs || pv->is_in_service ? pv->free_extents : 0,
+		};
+	}
+	if (room && pv_division_find(&division))
+		for (uint32_t i = 0; i < budget->count; i++)
+			budget->pv[i].legs |= room[i].leg ? 1U << (room[i].leg - 1) : 0;
+	free(room);
+}
+
 bool store_budget_extend(struct store_budget *budget, const struct mir_snapshot *snapshot,
 			 uint64_t extents)
 {
 	uint32_t legs = legs_place(budget, snapshot);
 
+	domains_divide(budget, legs, extents);
 	for (uint32_t nr = 0; nr < legs; nr++)
 		if (!take(budget, nr, extents))
 			return false;

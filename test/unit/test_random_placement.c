@@ -120,10 +120,7 @@ static struct outcome store_plan(const struct small_vg *vg, const struct request
 	return o;
 }
 
-/*
- * Would an extension of a store fit, or else a second leg and one extent for a log? This predicts
- * LVM's allocator, which does not search, so only the last leg is sure to find further domains.
- */
+/* Would an extension of a store fit, or else a second leg and one extent for a log? */
 static struct outcome budget_plan(const struct small_vg *vg, const struct request *request)
 {
 	struct store_budget *budget = store_budget_read(memory.model);
@@ -132,14 +129,11 @@ static struct outcome budget_plan(const struct small_vg *vg, const struct reques
 	struct outcome o = { .demand = demand_of(request->legs, mir->is_plain, request->extents),
 			     .is_estimate = true };
 	struct small_vg online = all_online(*vg);
-	struct demand promised;
 
 	online.log_extents = 1;
 	o.demand.has_single_log = mir->is_plain;
 	o.may_fit = placement_exists(&online, &o.demand);
-	promised = o.demand;
-	promised.clinging_legs = request->legs - 1;
-	o.must_fit = placement_exists(vg, &promised);
+	o.must_fit = placement_exists(vg, &o.demand);
 	if (mir->is_plain)
 		o.is_refused = !store_budget_mirror(budget, &snapshot);
 	else
