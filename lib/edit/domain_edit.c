@@ -111,14 +111,20 @@ static int domain_change(struct vg_edit *v, const void *arg)
 	return 0;
 }
 
-static int array_tags_set(struct vg_edit *v, const void *arrays)
+static int pv_tags_change(struct vg_edit *v, const void *arg)
 {
-	for_each_pv(pv, v) {
+	const struct pv_tag_change *change = arg;
+
+	for_each_pv(pv, v)
 		for (const char **tag = vg_edit_tags(v, pv); *tag; tag++)
-			if (!strncmp(*tag, ARRAY_TAG, strlen(ARRAY_TAG)))
+			if (!strncmp(*tag, change->prefix, strlen(change->prefix)))
 				vg_edit_tag(v, pv, "", *tag, false);
-		vg_edit_tag(v, pv, ARRAY_TAG,
-			    pv_array(arrays, dm_config_find_str(pv->child, "id", "")), true);
+	for (size_t i = 0; i < change->pair_count; i++) {
+		struct dm_config_node *pv = vg_edit_pv(v, change->pair[2 * i]);
+
+		if (!pv)
+			return -ENOENT;
+		vg_edit_tag(v, pv, change->prefix, change->pair[2 * i + 1], true);
 	}
 	return 0;
 }
@@ -129,8 +135,8 @@ int domain_edit(const char *text, const struct domain_change *change, char **out
 	return vg_edit_run(text, change->vg, domain_change, change, out, err);
 }
 
-int domain_edit_array_tags(const char *text, const char *vg, const struct pv_arrays *arrays,
-			   char **out, struct cm_errmsg *err)
+int domain_edit_pv_tags(const char *text, const struct pv_tag_change *change, char **out,
+			struct cm_errmsg *err)
 {
-	return vg_edit_run(text, vg, array_tags_set, arrays, out, err);
+	return vg_edit_run(text, change->vg, pv_tags_change, change, out, err);
 }

@@ -3,9 +3,7 @@
 #ifndef CM_DOMAIN_EDIT_H
 #define CM_DOMAIN_EDIT_H
 
-#include "lib/metadata/pv_arrays.h"
-
-#define ARRAY_TAG "cmirror_array="
+#include "lib/metadata/mir.h"
 
 enum domain_op { DOMAIN_ADD, DOMAIN_REMOVE, DOMAIN_PREFER };
 
@@ -20,8 +18,16 @@ struct domain_change {
 /* 0; or with @err -ENOENT for an unknown PV or domain, -EINVAL for a bad name, or -ENOMEM. */
 int domain_edit(const char *text, const struct domain_change *change, char **out,
 		struct cm_errmsg *err) CM_MUST_CHECK;
-/* Gives each PV one ARRAY_TAG, with the name of its array. */
-int domain_edit_array_tags(const char *text, const char *vg, const struct pv_arrays *arrays,
-			   char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
+struct pv_tag_change {
+	const char *vg;
+	const char *prefix;		/* the PVs first lose all tags that begin with it */
+	const char *const *pair;	/* the UUID of a PV, then the rest of a tag for it */
+	size_t pair_count;
+};
+
+/* Returns 0; or with @err -ENOENT for an unknown PV, or -ENOMEM. */
+int domain_edit_pv_tags(const char *text, const struct pv_tag_change *change, char **out,
+			struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -12,12 +12,13 @@
 #include "lib/edit/log_size.h"
 #include "lib/edit/mir_edit_int.h"
 #include "lib/metadata/free_extents.h"
+#include "lib/metadata/move.h"
 #include "lib/metadata/pv_division.h"
 #include "lib/mirror/mir_legs.h"
 
 struct pv_space {
 	struct pv_space *next;
-	const char *key;
+	const char *key, *uuid, *device, *ranges;
 	struct pv_room *room;
 	struct bits free;
 	uint64_t run_start, run_len;	/* its longest free run */
@@ -28,15 +29,16 @@ struct pv_space {
 struct spread {
 	struct mir_edit *edit;
 	const struct spread_request *request;
+	const struct growth *growth;	/* NULL for a new mirror */
 	uint64_t log_extents;		/* of a copy, or 0 */
 	struct pv_space *pvs;
 	struct pv_division division;	/* of the same PVs */
 	const struct pv_space *log_pv;	/* the next segment must use it */
 };
 
-#define for_each_pv(pv, s) for (struct pv_space *(pv) = (s)->pvs; (pv); (pv) = (pv)->next)
+#define for_each_space(pv, s) for (struct pv_space *(pv) = (s)->pvs; (pv); (pv) = (pv)->next)
 
-/* ---- the space that the legs may use, which includes their present extents ---- */
+/* ---- the space that the legs may use, which includes the extents of new ones ---- */
 
 static int pv_add(struct spread *s, const struct dm_config_node *node, enum pv_rank rank)
 {
@@ -56,6 +58,9 @@ static int pv_add(struct spread *s, const struct dm_config_node *node, enum pv_r
 	if (bits_alloc(&pv->free, (uint64_t)count))
 		return -ENOMEM;
 	pv->key = node->key;
+	pv->uuid = place.uuid;
+	pv->device = place.device;
+	pv->ranges = ranges;
 	pv->room = &s->division.pv[s->division.pv_count++];
 	*pv->room = (struct pv_room){ .domain = place.array, .rank = rank };
 	for (ranges = *ranges ? ranges : ":-"; ranges; ranges = strchr(ranges + 1, ':')) {
@@ -75,7 +80,7 @@ static void lv_reserve(struct spread *s, const struct dm_config_node *lv)
 	for_each_area(area, lv) {
 		uint64_t start = (uint64_t)area.start, end = start + (uint64_t)area.count;
 
-		for_each_pv(pv, s)
+		for_each_space(pv, s)
 			if (!strcmp(area.below, pv->key) && start < end && end <= pv->free.count)
 				bits_clear_range(&pv->free, start, end);
 	}
@@ -84,23 +89,25 @@ static void lv_reserve(struct spread *s, const struct dm_config_node *lv)
 static int space_read(struct spread *s)
 {
 	const struct mir *mir = s->edit->mir;
-	const enum pv_rank *rank = pv_ranks_read(&s->edit->src, &(struct pv_rank_request){
-		.arrays = s->request->arrays, .offline = s->request->offline });
+	struct pv_rank_request ranks = { s->request->arrays, .offline = s->request->offline };
+	const enum pv_rank *rank;
 	size_t count = 1;
 	int r;
 
+	pv_rank_request_grow(&ranks, s->growth ? mir : NULL);
+	rank = pv_ranks_read(&s->edit->src, &ranks);
 	for (const struct dm_config_node *pv = s->edit->src.pvs->child; pv; pv = pv->sib)
 		count++;
 	s->division.pv = dm_pool_alloc(s->edit->src.mem, count * sizeof(*s->division.pv));
 	r = rank && s->division.pv ? 0 : -ENOMEM;
 	for (const struct dm_config_node *pv = s->edit->src.pvs->child; pv && !r; pv = pv->sib)
 		r = pv_add(s, pv, *rank++);
-	for (const struct dm_config_node *lv = s->edit->lvs->child; lv; lv = lv->sib) {
+	for (const struct dm_config_node *lv = s->edit->src.lvs->child; lv; lv = lv->sib) {
 		bool is_leg = false;
 
 		for (uint32_t nr = 0; nr < mir->leg_count; nr++)
 			is_leg |= !strcmp(lv->key, mir->leg[nr].lv_name);
-		if (!is_leg)
+		if (!is_leg || s->growth)
 			lv_reserve(s, lv);
 	}
 	return r;
@@ -128,25 +135,44 @@ static uint32_t leg_number(const struct spread *s, const struct mir_sub *leg)
 	return (uint32_t)(leg - s->edit->mir->leg) + 1;
 }
 
-/* With @keeps_arrays, each leg begins with its own: LVM may have chosen them by cling_tag_list. */
-static bool domains_divide(struct spread *s, bool keeps_arrays)
+/* The temporary leg of a move counts as the leg that it will replace. */
+static uint32_t owner_number(const struct mir *mir, uint32_t nr)
+{
+	for (uint32_t real = 0; nr == mir_real_leg_count(mir) && real < nr; real++)
+		if (mir_sub_uses_pv(&mir->leg[real], mir->move->source_pv))
+			return real + 1;
+	return nr + 1;
+}
+
+/* Returns the leg in the domain of @pv, or 0. Legs that share a domain keep their own PVs. */
+static uint32_t owner_find(const struct spread *s, const struct pv_space *pv)
 {
 	const struct mir *mir = s->edit->mir;
+	uint32_t owner = 0;
 
-	for_each_pv(pv, s) {
+	for (uint32_t nr = 0; nr < mir->leg_count; nr++) {
+		if (mir_sub_uses_pv(&mir->leg[nr], pv->uuid))
+			return owner_number(mir, nr);
+		if (sub_sect_on_array(s->request->arrays, mir, &mir->leg[nr], pv->room->domain))
+			owner = owner_number(mir, nr);
+	}
+	return owner;
+}
+
+/* With @keeps_arrays, each leg begins with its own: LVM may have chosen them by cling_tag_list. */
+static bool domains_divide(struct spread *s, bool keeps_arrays, uint64_t extents)
+{
+	for_each_space(pv, s) {
 		struct pv_room *room = pv->room;
 
 		runs_find(s, pv);
 		room->free_extents = bits_weight(&pv->free);
 		room->lacks_log_room = !pv->log_end || room->free_extents == s->log_extents;
-		room->leg = 0;
-		for (uint32_t nr = 0; keeps_arrays && nr < mir->leg_count; nr++)
-			if (sub_sect_on_array(s->request->arrays, mir, &mir->leg[nr], room->domain))
-				room->leg = nr + 1;
+		room->leg = keeps_arrays ? owner_find(s, pv) : 0;
 	}
 	s->division = (struct pv_division){
-		.pv = s->division.pv, .pv_count = s->division.pv_count, .leg_count = mir->leg_count,
-		.extents = mir->len_sect / s->edit->src.extent_sect + s->log_extents,
+		.pv = s->division.pv, .pv_count = s->division.pv_count,
+		.leg_count = mir_real_leg_count(s->edit->mir), .extents = extents + s->log_extents,
 	};
 	return pv_division_find(&s->division);
 }
@@ -166,7 +192,7 @@ static void log_reserve(struct spread *s, const struct mir_sub *leg)
 {
 	struct pv_space *best = NULL;
 
-	for_each_pv(pv, s)
+	for_each_space(pv, s)
 		if (pv->room->leg == leg_number(s, leg) && !pv->room->lacks_log_room &&
 		    is_better(s, pv, best))
 			best = pv;
@@ -178,14 +204,14 @@ static void log_reserve(struct spread *s, const struct mir_sub *leg)
 /* Chooses a PV for each stripe. Returns how many of @len extents fit on each, or 0. */
 static uint64_t stripes_choose(struct spread *s, const struct mir_sub *leg, uint64_t len)
 {
-	for_each_pv(pv, s) {
+	for_each_space(pv, s) {
 		runs_find(s, pv);
 		pv->is_chosen = false;
 	}
 	for (uint32_t i = 0; i < leg->seg->area_count; i++) {
 		struct pv_space *best = NULL;
 
-		for_each_pv(pv, s)
+		for_each_space(pv, s)
 			if (pv->room->leg == leg_number(s, leg) && pv->run_len && !pv->is_chosen &&
 			    is_better(s, pv, best))
 				best = pv;
@@ -206,7 +232,7 @@ static void stripes_write(struct spread *s, const struct mir_seg *like, uint64_t
 	(void)fprintf(out, "type=\"striped\" stripe_count=%u ", like->area_count);
 	if (like->area_count > 1)
 		(void)fprintf(out, "stripe_size=%u ", like->stripe_sect);
-	for_each_pv(pv, s) {
+	for_each_space(pv, s) {
 		if (!pv->is_chosen)
 			continue;
 		(void)fprintf(out, "%s\"%s\", %" PRIu64, separator, pv->key, pv->run_start);
@@ -299,6 +325,7 @@ static int legs_spread(struct mir_edit *e, const void *request)
 	const struct mir *mir = e->mir;
 	bool are_apart = !legs_common_array(s.request->arrays, mir), is_placed = are_apart;
 	bool keeps_arrays = are_apart && s.request->arrays;
+	uint64_t extents = mir->len_sect / e->src.extent_sect;
 	int r;
 
 	if (!mir->is_new) {
@@ -309,15 +336,15 @@ static int legs_spread(struct mir_edit *e, const void *request)
 	for (uint32_t nr = 0; nr < mir->leg_count; nr++)
 		is_placed = is_placed && has_log_room(&s, &mir->leg[nr]);
 	r = is_placed ? -EALREADY : space_read(&s);
-	if (!r && !(keeps_arrays && domains_divide(&s, true)) && !domains_divide(&s, false))
+	if (!r && !(keeps_arrays && domains_divide(&s, true, extents)) &&
+	    !domains_divide(&s, false, extents))
 		r = -ENOSPC;
 	for (uint32_t nr = 0; !r && nr < mir->leg_count; nr++)
 		r = leg_allocate(&s, &mir->leg[nr]);
 	if (r == -ENOSPC)
 		cm_err_set(e->src.err, "each of its %u legs needs %" PRIu64 " free extents in a "
-			   "failure domain of its own", mir->leg_count,
-			   mir->len_sect / e->src.extent_sect);
-	for_each_pv(pv, &s)
+			   "failure domain of its own", mir->leg_count, extents);
+	for_each_space(pv, &s)
 		bits_free(&pv->free);
 	return r;
 }
@@ -339,4 +366,81 @@ int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,
 			attempt.arrays = NULL;
 		}
 	}
+}
+
+/* ---- extension ---- */
+
+static bool is_out_of_service(const struct mir_sub *leg)
+{
+	for_each_sub_area(area, leg)
+		if (area->is_missing || mir_tags_have(area->pv_tag, VGTEXT_TAG_OFFLINE))
+			return true;
+	return false;
+}
+
+/* A PV that is out of service can only extend a leg of its domain that is out of service too. */
+static void space_limit(struct spread *s)
+{
+	for_each_space(pv, s) {
+		uint32_t owner = owner_find(s, pv);
+
+		if (owner && is_out_of_service(&s->edit->mir->leg[owner - 1]))
+			pv->room->rank = PV_RANK_OWN;
+		if (pv->room->rank == PV_RANK_OUT_OF_SERVICE || (s->growth->stays && !owner))
+			bits_fill(&pv->free, false);
+	}
+}
+
+static uint64_t most_that_fits(struct spread *s)
+{
+	uint64_t fits = 0;
+
+	for (uint64_t most = s->growth->extents; fits < most;) {
+		uint64_t extents = most - (most - fits) / 2;
+
+		if (domains_divide(s, true, extents))
+			fits = extents;
+		else
+			most = extents - 1;
+	}
+	return fits;
+}
+
+/* Each stripe needs a PV, so a striped leg may take domains that its size alone does not need. */
+static void leg_report(struct spread *s, uint32_t nr)
+{
+	const struct growth *growth = s->growth;
+	uint32_t lacking = growth->stripes;
+
+	for_each_sub_area(area, &s->edit->mir->leg[nr])
+		growth->take(growth->ctx, nr, area->pv_uuid, NULL, NULL);
+	do {
+		for_each_space(pv, s) {
+			if (pv->room->leg != nr + 1 || !pv->run_len || pv->is_chosen)
+				continue;
+			pv->is_chosen = lacking && pv->run_len * growth->stripes >= growth->extents;
+			lacking -= pv->is_chosen;
+			growth->take(growth->ctx, nr, pv->uuid, pv->is_chosen ? pv->device : NULL,
+				     pv->ranges);
+		}
+	} while (lacking && growth->stripes > 1 && pv_division_widen(&s->division, nr + 1));
+}
+
+int mir_spread_growth(const struct vg_model *model, const struct mir *mir,
+		      const struct spread_request *request, struct growth *growth)
+{
+	struct mir_edit e = { .src = model->src, .mir = mir };
+	struct spread s = { .edit = &e, .request = request, .growth = growth };
+	int r = space_read(&s);
+
+	space_limit(&s);
+	if (!r && growth->may_shrink)
+		growth->extents = most_that_fits(&s);
+	if (!r && !(growth->extents && domains_divide(&s, true, growth->extents)))
+		r = -ENOSPC;
+	for (uint32_t nr = 0; !r && nr < s.division.leg_count; nr++)
+		leg_report(&s, nr);
+	for_each_space(pv, &s)
+		bits_free(&pv->free);
+	return r;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * mir_spread.h - gives the legs of a new, empty mirror extents in separate failure domains.
+ * mir_spread.h - finds extents in separate failure domains for the legs of a new or growing mirror.
  *
  * LVM's allocator separates legs by tags only while each fits in one free area.
  */
@@ -9,6 +9,7 @@
 
 #include "lib/edit/mir_edit.h"
 #include "lib/metadata/pv_arrays.h"
+#include "lib/metadata/vg_model.h"
 
 struct spread_request {
 	struct log_request named;	/* only its PVs count */
@@ -28,5 +29,23 @@ struct spread_request {
 int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,
 		    const struct spread_request *request, char **out,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
+
+struct growth {
+	uint64_t extents;	/* that each leg is to get */
+	uint32_t stripes;
+	bool may_shrink;	/* @extents then becomes the most that fits */
+	bool stays;		/* no leg may enter a further domain */
+	/*
+	 * This gets each PV that leg @nr has or may take, leg by leg. @device is set only for
+	 * one that can hold the whole of a stripe within the user's @ranges.
+	 */
+	void (*take)(void *ctx, uint32_t nr, const char *uuid, const char *device,
+		     const char *ranges);
+	void *ctx;
+};
+
+/* Divides the domains among the legs of @mir. Returns 0, -ENOSPC or -ENOMEM. */
+int mir_spread_growth(const struct vg_model *model, const struct mir *mir,
+		      const struct spread_request *request, struct growth *growth) CM_MUST_CHECK;
 
 #endif

@@ -15,6 +15,15 @@ echo '== an unrelated tag'
 create -an -l1 vg @ssd
 on 1 lvextend -qq -l+1 vg/m
 remove
+echo '== a leg gets two further PVs, and their temporary tags are removed'
+for activation in -an -asy; do
+	create $activation -l2 vg /dev/mapper/{a,b}
+	on 1 lvextend -l+4 vg/m /dev/mapper/{b,c:0-1,d:0-1}
+	on 1 pvs --noheadings -o lv_name,pv_name | awk '/.m_mimage_0/ { print $2 }' | sort -u |
+		xargs | has '^/dev/mapper/a /dev/mapper/c /dev/mapper/d$'
+	on 1 pvs --noheadings -o pv_tags | sort -u | xargs | has '^ssd$'
+	remove
+done
 domain east a b c
 domain west d e
 
@@ -22,6 +31,7 @@ echo '== creation'
 for shape in -l2 -l20 '-l4 -i2'; do
 	# shellcheck disable=SC2086 # several options
 	create -an $shape vg
+	on 1 lvextend -qq -l+2 vg/m
 	check_domains m 'east west'
 	check_stock vg
 	remove

@@ -11,24 +11,11 @@ struct attempt {
 	int leg_of[SMALL_PVS_MAX];
 };
 
-static const struct small_pv *last_pv(const struct small_vg *vg, int leg)
-{
-	const struct small_pv *last = NULL;
-
-	for_each_small_pv(pv, vg)
-		if (strchr(pv->extent, '0' + leg))
-			last = pv;
-	return last;
-}
-
 static int usable_extents(const struct attempt *a, int pv)
 {
 	const struct small_pv *at = &a->vg->pv[pv];
 	int leg = a->leg_of[pv];
 
-	if (leg != NO_LEG && leg < a->demand->clinging_legs &&
-	    !small_pvs_are_shared(at, last_pv(a->vg, leg), false))
-		return 0;
 	if (at->is_closed || (at->is_offline && !(a->demand->may_use_offline && leg > 0)))
 		return 0;
 	return small_pv_count(at, '.');

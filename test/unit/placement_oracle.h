@@ -17,7 +17,6 @@ struct demand {
 	bool may_use_offline;		/* for all legs but the first */
 	bool by_array;			/* reported arrays count as domains */
 	bool has_one_domain_each;	/* for new legs */
-	int clinging_legs;		/* the first ones grow only in their last domain */
 };
 
 bool placement_exists(const struct small_vg *vg, const struct demand *demand);

@@ -21,7 +21,7 @@
 #include "tools/cmlvm/types/mirror/cmlvm_newlegs.h"
 #include "tools/cmlvm/types/mirror/cmlvm_spread.h"
 
-enum kind { STORE, BUDGET, LARGEST, CREATE, CONVERT, EXTEND, KIND_COUNT };
+enum kind { STORE, BUDGET, LARGEST, CREATE, CONVERT, EXTEND, EXTEND_NAMED, EXTEND_ALL, KIND_COUNT };
 
 struct request {
 	enum kind kind;
@@ -33,6 +33,7 @@ struct request {
 struct outcome {
 	bool is_refused;
 	bool has_steps;		/* the planner has returned commands or a text */
+	bool leaves_tags;
 	struct demand demand;	/* what a result must satisfy */
 	bool must_fit;		/* so a refusal is wrong */
 	bool must_part_arrays;
@@ -82,7 +83,10 @@ static struct small_vg all_online(struct small_vg vg)
 
 /* ---- the requests ---- */
 
-/* Legs that fit on separate arrays are not joined on one to make room for their log copies. */
+/*
+ * Legs that fit on separate arrays are not joined on one to make room for their log copies: that
+ * array's loss would take the data, which a slightly smaller mirror avoids.
+ */
 static struct outcome new_mirror_expect(const struct small_vg *vg, const struct request *request)
 {
 	struct outcome o = { .demand = demand_of(request->legs, 0, request->extents) };
@@ -160,7 +164,10 @@ static struct outcome largest_plan(const struct small_vg *vg, const struct reque
 	return o;
 }
 
-/* LVM allocates the mirror before cmlvm corrects it. If LVM finds no room, the refusal stands. */
+/*
+ * LVM allocates the mirror before cmlvm corrects it. If LVM finds no room, the refusal stands, but
+ * a smaller mirror can then be extended.
+ */
 static struct outcome create_plan(const struct small_vg *vg, const struct request *request)
 {
 	ARGS_AUTO words = args_of("lvcreate", "--mirrorlog=mirrored", "--name=m", "v");
@@ -231,29 +238,76 @@ static struct outcome convert_plan(const struct small_vg *vg, const struct reque
 	return o;
 }
 
-/*
- * cmlvm can only accept or refuse what LVM's allocator would do. That is sure to keep the legs
- * apart only if each has room in the domain where it ends. The tags that steer it to the arrays may
- * remain after a refusal.
- */
-static struct outcome extend_plan(const struct small_vg *vg, const struct request *request)
+/* Frees @words. No tag may remain, and a refusal must not have changed the metadata at all. */
+static struct outcome extension_run(const struct small_vg *vg, const struct request *request,
+				    struct args words)
 {
 	struct outcome o = { .demand = demand_of(request->legs, 0, request->extents) };
-	struct demand promised = o.demand;
-	ARGS_AUTO words = args_of("lvextend", "v/m");
+	char *before = cmlvm_strdup(memory.model->text);
+	ARGS_AUTO command = args_of("lvextend");
 	struct vg_lv lv = lv_of(vg);
 	struct opts opts;
-	ARGS_AUTO command = args_of("lvextend");
 
-	promised.clinging_legs = request->legs;
-	o.must_fit = placement_exists(vg, &promised);
-	args_addf(&words, "--extents=+%d", request->extents);
+	for_each_small_pv(pv, vg)
+		o.demand.may_use_offline |= pv->is_offline && strchr(pv->extent, '1');
+	o.must_fit = placement_exists(vg, &o.demand);
+	o.must_part_arrays = exists_by_array(vg, o.demand);
 	opts_parse(opt_defs_of("lvextend"), words.word, &opts);
 	o.is_refused = spread_confine(&lv, &opts);
 	opts_emit_without(&opts, "", &command);
 	opts_emit_positional(&opts, 0, &command);
 	o.is_refused = o.is_refused || memory_vg_run(&command) != STOCK_OK;
+	o.has_steps = strcmp(before, memory.model->text) != 0;
+	spread_release(&lv, &opts);
+	for_each_pv(pv, memory.model)
+		for (const char *tag = vg_model_pv_tags(memory.model, pv);
+		     (tag = strstr(tag, "cmirror_")); tag++)
+			o.leaves_tags |= strncmp(tag, "cmirror_offline", 15) != 0;
 	opts_free(&opts);
+	args_free(&words);
+	free(before);
+	return o;
+}
+
+static struct outcome extend_plan(const struct small_vg *vg, const struct request *request)
+{
+	struct args words = args_of("lvextend", "v/m");
+
+	args_addf(&words, "--extents=+%d", request->extents);
+	return extension_run(vg, request, words);
+}
+
+/* The unallocatable PVs become allocatable, and the command names only the others. */
+static struct outcome extend_named_plan(const struct small_vg *vg, const struct request *request)
+{
+	struct args words = args_of("lvextend", "v/m");
+	struct small_vg opened = *vg;
+
+	args_addf(&words, "--extents=%d", small_vg_count(vg, '0') + request->extents);
+	for (int nr = vg->pv_count; nr--;) {
+		if (!vg->pv[nr].is_closed)
+			args_add(&words, small_pv_path[nr]);
+		opened.pv[nr].is_closed = false;
+	}
+	/* Without any name, LVM would use them all. */
+	memory_vg_load(words.count > 3 ? &opened : vg);
+	return extension_run(vg, request, words);
+}
+
+/* A percentage is an upper limit, so any size will do. */
+static struct outcome extend_all_plan(const struct small_vg *vg, const struct request *request)
+{
+	const struct request least = { .legs = request->legs, .extents = 1 };
+	struct outcome o = extension_run(vg, &least,
+					 args_of("lvextend", "v/m", "--extents=+100%FREE"));
+	struct small_vg after = *vg;
+	int extents;
+
+	CM_ASSERT(small_vg_read(&after, memory.model->text));
+	extents = small_vg_count(&after, '0') - small_vg_count(vg, '0');
+	o.is_refused |= !extents;
+	o.demand = demand_of(request->legs, 0, MAX(extents, 1));
+	o.must_part_arrays = exists_by_array(vg, o.demand);
 	return o;
 }
 
@@ -268,6 +322,8 @@ static const struct {
 	[CREATE] = { "CREATE", "new mirrors", create_plan, 120 },
 	[CONVERT] = { "CONVERT", "further legs and logs", convert_plan, 100 },
 	[EXTEND] = { "EXTEND", "extensions", extend_plan, 100 },
+	[EXTEND_NAMED] = { "EXTEND_NAMED", "extensions on named PVs", extend_named_plan, 50 },
+	[EXTEND_ALL] = { "EXTEND_ALL", "extensions by 100%FREE", extend_all_plan, 50 },
 };
 
 static bool needs_lvm(enum kind kind)
@@ -340,6 +396,8 @@ static const char *outcome_check(const struct small_vg *before, const struct sma
 
 	if (o->is_refused && (o->has_steps || has_changed))
 		return "a refusal has steps";
+	if (o->leaves_tags)
+		return "a temporary tag is left";
 	if (o->is_refused)
 		return o->must_fit ? "refused, although a placement exists" : NULL;
 	if (o->is_estimate)
@@ -419,13 +477,16 @@ static bool request_choose(uint64_t *state, struct small_vg *vg, struct request 
 {
 	int legs = random_between(state, 2, vg->pv_count > 2 ? 3 : 2), old_legs = 1;
 	int logs = (int[]){ 0, 1, legs }[random_between(state, 0, 2)];
-	bool grows = request->kind == EXTEND || (request->kind == BUDGET && logs);
+	bool grows = request->kind >= EXTEND || (request->kind == BUDGET && logs);
 	int extents;
 
 	request->legs = request->kind == BUDGET && !grows ? 2 : legs;
 	if (grows && !small_vg_add_random_lv(vg, state, legs, random_between(state, 1, 8), logs))
 		return false;
 	extents = request->extents = extents_choose(state, vg, request->legs);
+	/* An extension needs no room for a log, so it would hardly ever be too large. */
+	if (extents && request->kind >= EXTEND)
+		request->extents += random_between(state, 0, 1);
 	if (!extents || grows || request->kind == CREATE || request->kind == LARGEST)
 		return extents;
 	if (request->kind == CONVERT && random_between(state, 0, 1))
@@ -438,7 +499,7 @@ static bool request_choose(uint64_t *state, struct small_vg *vg, struct request 
 
 static void kind_test(enum kind kind, uint64_t seed)
 {
-	uint64_t state = (seed * KIND_COUNT + kind) << 32;
+	uint64_t state = (seed * 16 + kind) << 32;
 	int verdicts[WRONG + 1] = {}, count = kinds[kind].count;
 
 	for (int done = 0; done < count && verdicts[WRONG] < 5;) {
@@ -453,7 +514,7 @@ static void kind_test(enum kind kind, uint64_t seed)
 		done++;
 	}
 	OK(!verdicts[WRONG] && verdicts[PLACED] > count / 20 &&
-	   verdicts[REFUSED] + verdicts[MISSED] > count / 20,
+	   (kind > EXTEND || verdicts[REFUSED] + verdicts[MISSED] > count / 20),
 	   "%s with CM_SEED=%" PRIu64 ": %d fit, %d cannot fit, %d are missed", kinds[kind].name,
 	   seed, verdicts[PLACED], verdicts[REFUSED], verdicts[MISSED]);
 }
@@ -497,6 +558,16 @@ static const struct named_case {
 	  { EXTEND, 3, 2, false }, 1, ":00a... :11b :22c....... :...." },
 	{ "a leg grows in the domain where it ends", PLACED,
 	  { EXTEND, 2, 2, false }, 1, "C:1111.... B:.xx.......... :000 B:. B:0" },
+	{ "a leg that needs two further PVs gets them", PLACED,
+	  { EXTEND, 2, 6, false }, 1, ":00a :11b...... :... :..." },
+	{ "also where LVM would find no room", PLACED,
+	  { EXTEND, 2, 4, false }, 1, ":00a :11b :.x.x.x. :.. :.." },
+	{ "and while the other leg is offline", PLACED,
+	  { EXTEND, 2, 4, false }, 1, ":00a -:11b.... :.. :.." },
+	{ "an extension that cannot keep the legs apart changes nothing", REFUSED,
+	  { EXTEND, 2, 4, false }, 1, "p:00a p:11b...... q:.. q:." },
+	{ "the store's first leg leaves the larger domain to the second", PLACED,
+	  { BUDGET, 2, 4, false }, 1, ":00... :11 :.... :." },
 };
 
 static void named_case_test(const struct named_case *c)

@@ -12,7 +12,10 @@
 
 enum resize_outcome { RESIZE_FAILS, RESIZE_SHRINKS, RESIZE_KEEPS, RESIZE_GROWS };
 
-/* Changes and prints nothing. *@size is valid if the LV would shrink or grow. */
+/*
+ * Changes and prints nothing. *@size is valid if the LV would shrink or grow. A growth may still
+ * lack suitable extents.
+ */
 enum resize_outcome resize_trial(const char *command, const struct opts *opts,
 				 struct lvm_size *size);
 
@@ -21,6 +24,9 @@ static inline enum resize_outcome resize_outcome(const struct opts *opts)
 {
 	return resize_trial(opts->argv[0], opts, &(struct lvm_size){});
 }
+
+/* Does LVM find too little room for the command as it was typed? */
+bool resize_lacks_room(const struct opts *opts);
 
 /* The value of --size or --extents, or "+" if the command has only PVs or a policy. */
 static inline const char *resize_size(const struct opts *opts)

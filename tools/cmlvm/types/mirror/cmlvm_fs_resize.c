@@ -13,6 +13,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_resize_trial.h"
 #include "tools/cmlvm/types/mirror/cmlvm_hand_over.h"
+#include "tools/cmlvm/types/mirror/cmlvm_spread.h"
 
 #define FSADM_IS_MOUNTED 3	/* the exit code of a check that was skipped for that reason */
 
@@ -69,7 +70,7 @@ static bool holds_btrfs(const struct vg_lv *lv)
 	return is_btrfs;
 }
 
-int fs_resize_run(const char *command, const struct opts *opts, const struct vg_lv *lv)
+int fs_resize_run(const char *command, struct opts *opts, const struct vg_lv *lv)
 {
 	struct lvm_size size;
 	enum resize_outcome outcome = resize_trial(command, opts, &size);
@@ -82,7 +83,8 @@ int fs_resize_run(const char *command, const struct opts *opts, const struct vg_
 		return STOCK_FAILED;
 	}
 	if (lvm_has(LVM_FS_CHECK) && holds_btrfs(lv))
-		return hand_over_around(&handed, opts, &(struct args){ .word = opts->argv });
+		return spread_prepare(lv, opts) ?:
+		       hand_over_around(&handed, opts, &(struct args){ .word = opts->argv });
 	code = opts_has(opts, "nofsck") ? STOCK_OK : fsadm(lv, opts, 0);
 	if (code == STOCK_OK && outcome == RESIZE_GROWS)
 		code = lv_resize("lvextend", opts, 0);

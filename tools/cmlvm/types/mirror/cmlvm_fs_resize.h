@@ -6,6 +6,6 @@
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
 /* Returns an exit code. At no time is the file system larger than the LV. */
-int fs_resize_run(const char *command, const struct opts *opts, const struct vg_lv *lv);
+int fs_resize_run(const char *command, struct opts *opts, const struct vg_lv *lv);
 
 #endif

@@ -193,14 +193,7 @@ int resize_store(const struct vg_lv *store, struct opts *opts)
 
 static int legs_keep_apart(struct task *task)
 {
-	size_t set_count = task->opts->plain.count;
-	int r = spread_confine(&task->lv, task->opts);
-
-	if (r)
-		return spread_refuse(&task->lv, task->opts, r);
-	if (task->opts->plain.count != set_count)
-		opts_rebuild_argv(task->opts);
-	return STOCK_OK;
+	return spread_prepare(&task->lv, task->opts);
 }
 
 static int resize_with_fs(struct task *task)
@@ -220,7 +213,7 @@ static int resize_inactive(struct task *task)
 		      lvm_has(LVM_FS_CHECK) && !opts_has(task->opts, "fs"));
 }
 
-/* Under a policy this process stays, to explain a lack of space. */
+/* This process stays to remove the tags, or under a policy to explain a lack of space. */
 static int resize_plain(struct task *task)
 {
 	ARGS_AUTO words = args_of_list((const char *const *)task->opts->argv);
@@ -230,7 +223,8 @@ static int resize_plain(struct task *task)
 		fprintf(stderr, "  WARNING: The log of %s/%s will be too small for shared "
 			"activation; see SIZES in cmlvm(8).\n", lv->vg, lv->lv);
 	offline_avoid(&words, lv, task->opts);
-	return lv->policy.mirrors ? stock_exec_and_return(words.word) : stock_exec(words.word);
+	return lv->policy.mirrors || spread_has_tags() ? stock_exec_and_return(words.word) :
+							 stock_exec(words.word);
 }
 
 static const struct step step_spread = { "keep-legs-apart", STEP_PREPARES, legs_keep_apart };
@@ -246,8 +240,9 @@ struct route mirror_resize_plan(struct planning *p)
 
 	if (is_mirror && may_grow && p->lv->lock == VG_LOCK_DLM)
 		spread = &step_spread;
+	/* That step runs an lvextend, which keeps the legs apart itself. */
 	if (fs_resize_is_asked(p->opts) && (lv_is(p, LV_LIVE) || lv_is(p, LV_CLUSTER_FS)))
-		return ROUTE(spread, &step_with_fs);
+		return ROUTE(&step_with_fs);
 	if (lv_is(p, LV_LIVE))
 		return ROUTE(spread, &step_live);
 	if (is_mirror && may_change_inactive(p) && !has_bad_fs_options(p->opts)) {

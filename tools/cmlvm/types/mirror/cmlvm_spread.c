@@ -7,14 +7,16 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "lib/device/array_id.h"
 #include "lib/edit/domain_edit.h"
+#include "lib/metadata/shadow_vg.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_domains.h"
+#include "tools/cmlvm/ops/cmlvm_resize_trial.h"
+#include "tools/cmlvm/types/mirror/cmlvm_newlegs.h"
 #include "tools/cmlvm/types/mirror/cmlvm_placement.h"
 #include "tools/cmlvm/types/mirror/cmlvm_policy.h"
 
@@ -95,15 +97,32 @@ int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_re
 
 /* ---- extension ---- */
 
-static void cling_tags_set(struct opts *opts, const struct args *domains)
+#define LEG_TAG		"cmirror_grow="	/* then the mirror's UUID, "_" and the number of a leg */
+#define UNKNOWN_GROWTH	UINT32_MAX
+
+static char tag_prefix[sizeof(LEG_TAG) + MIR_UUID_BYTES];
+static bool has_tags;
+
+struct extension {
+	const struct vg_lv *lv;
+	struct opts *opts;
+	struct legs legs;
+	struct mir *mir;
+	struct growth growth;
+	struct args named;	/* the user's PVs, as in struct log_request */
+	struct args ordered;	/* the LV, and a PV for each stripe of each leg */
+	struct args tags;	/* the pairs of struct pv_tag_change */
+};
+
+static void cling_tags_set(struct opts *opts, const struct args *tags)
 {
 	ARGS_AUTO text = {};
 
 	args_add(&text, "allocation/cling_tag_list=[");
-	for (size_t i = 0; i < domains->count; i++)
-		args_addf(&text, "%s\"@%s\"%c", text.word[i], domains->word[i],
-			  i + 1 < domains->count ? ',' : ']');
-	settings_override(opts, text.word[domains->count]);
+	for (size_t i = 0; i < tags->count; i++)
+		args_addf(&text, "%s\"@%s\"%c", text.word[i], tags->word[i],
+			  i + 1 < tags->count ? ',' : ']');
+	settings_override(opts, text.word[tags->count]);
 }
 
 /* Does a leg enter a domain in which another leg has or gets extents? */
@@ -130,230 +149,227 @@ static bool joins_legs(const struct legs *legs, const struct allocation *found)
 	return false;
 }
 
-enum trial { NO_EXTENSION, LEGS_APART, LEGS_JOINED };
+/* From the best to the worst. */
+enum trial { LEGS_APART, ARRAY_SHARED, LEGS_JOINED, NO_EXTENSION };
 
-static bool allocation_try(const char *vg, const struct opts *opts, const char *alloc,
-			   struct allocation *found)
+/* Asks LVM where the legs would grow. If it finds room, this sets *@extents, which may be NULL. */
+static enum trial extension_try(const struct extension *e, const struct opts *opts,
+				const char *alloc, uint64_t *extents)
 {
 	ARGS_AUTO command = args_of("lvextend");
+	struct allocation found;
+	uint64_t total = 0;
+	enum trial result;
 
 	args_addf(&command, "--alloc=%s", alloc);
 	opts_emit_only(opts, "size extents stripes stripesize", &command);
 	opts_emit_positional(opts, 0, &command);
-	return allocator_try(vg, &command, opts, found);
-}
-
-static enum trial extension_try(const char *vg, const struct legs *legs, const struct opts *opts,
-				const char *alloc)
-{
-	enum trial result = NO_EXTENSION;
-	struct allocation found;
-
-	if (allocation_try(vg, opts, alloc, &found))
-		result = joins_legs(legs, &found) ? LEGS_JOINED : LEGS_APART;
+	if (!allocator_try(e->lv->vg, &command, opts, &found)) {
+		free(found.area);
+		return NO_EXTENSION;
+	}
+	domains_count_arrays(true);
+	result = joins_legs(&e->legs, &found) ? ARRAY_SHARED : LEGS_APART;
+	domains_count_arrays(false);
+	if (joins_legs(&e->legs, &found))
+		result = LEGS_JOINED;
+	for (size_t i = 0; i < found.count; i++)
+		total += found.area[i].extent_count;
+	if (extents)
+		*extents = total / e->legs.leg_count;
 	free(found.area);
 	return result;
 }
 
-/* The choice of one PV for each leg's new extents. */
-struct leg_pvs {
-	const struct vg_model *model;
-	const struct legs *legs;
-	const struct opts *opts;
-	const enum pv_rank *rank;
-	const struct vgtext_pv *pv[MIR_LEGS_MAX];
-};
-
-/* Returns the argument by which the user offers @pv, "" if all PVs are offered, or else NULL. */
-static const char *pv_argument(const struct leg_pvs *c, const struct vgtext_pv *pv)
+/* Only LVM knows what a percentage means, and how it rounds to stripes. */
+static uint64_t growth_estimate(const struct legs *legs, const struct opts *opts)
 {
-	for (size_t i = 1; i < c->opts->positional_count; i++)
-		if (resolve_pv_matches(c->opts->positional[i], pv->path,
-				       vg_model_pv_tags(c->model, pv)))
-			return c->opts->positional[i];
-	return c->opts->positional_count < 2 ? "" : NULL;
+	const char *value = resize_size(opts);
+	uint64_t extents = strtoull(value, NULL, 10), bytes;
+
+	if (*value == '-')
+		return 0;
+	if (strchr(value, '%') || !opts_has_any(opts, "size extents"))
+		return UNKNOWN_GROWTH;
+	if (opts_has(opts, "size") && resolve_size(value, 'm', &bytes))
+		extents = howmany(bytes, legs->extent_bytes);
+	if (*value != '+')
+		extents -= MIN(extents, legs->extent_count);
+	return MIN(extents, UNKNOWN_GROWTH - 1);
 }
 
-static bool pv_suits(const struct leg_pvs *c, unsigned int leg, const struct vgtext_pv *pv)
+/* LVM keeps an unstriped leg on its PV while that has room, so no trial is needed then. */
+static bool surely_stays(const struct extension *e, const struct vg_model *model)
 {
-	enum pv_rank rank = c->rank[pv - c->model->pvs->pv];
-
-	for (unsigned int other = 0; other < c->legs->leg_count; other++)
-		if (other != leg && (leg_is_beside(c->legs, other, pv->path) ||
-				     (c->pv[other] && domains_are_shared(c->pv[other]->path,
-									 pv->path))))
-			return false;
-	/* A leg that is out of service can still grow where it is. */
-	return pv_argument(c, pv) && rank != PV_RANK_CLOSED &&
-	       (rank != PV_RANK_OUT_OF_SERVICE || leg_is_beside(c->legs, leg, pv->path));
-}
-
-/* A leg stays in its domain if @extents fit there. Otherwise it takes the PV with the most room. */
-static void leg_pv_choose(struct leg_pvs *c, unsigned int leg, uint64_t extents)
-{
-	uint64_t best = 0;
-
-	for_each_pv(pv, c->model) {
-		uint64_t free_count = vg_model_pv_free(c->model, pv);
-		uint64_t score = leg_is_beside(c->legs, leg, pv->path) ? UINT32_MAX + free_count :
-									 free_count;
-
-		if (free_count >= extents && score > best && pv_suits(c, leg, pv)) {
-			c->pv[leg] = pv;
-			best = score;
-		}
-	}
-}
-
-/* Returns how many extents each leg gets, or 0 if LVM finds none or stripes them. */
-static uint64_t growth_of(const char *vg, const struct legs *legs, const struct opts *opts)
-{
-	struct allocation found;
-	uint64_t extents = 0;
-	bool is_striped = false;
-
-	(void)allocation_try(vg, opts, "normal", &found);
-	for (size_t i = 0; i < found.count; i++) {
-		extents += found.area[i].index ? 0 : found.area[i].extent_count;
-		is_striped |= found.area[i].index >= legs->leg_count;
-	}
-	free(found.area);
-	return is_striped ? 0 : extents;
-}
-
-/* If a leg cannot cling, LVM gives the PVs to the legs in the order of its arguments. */
-static bool pvs_name_in_order(const char *vg, const struct legs *legs, struct opts *opts)
-{
-	uint64_t extents = growth_of(vg, legs, opts);
-	struct leg_pvs c = { .model = metadata_model(vg, opts), .legs = legs, .opts = opts };
-	struct opts ordered = *opts;
-	struct args named;
-	struct mir_src src;
-
-	if (!extents || !c.model ||
-	    !pv_rank_keeps_size(opts_value(opts, "size"), opts_value(opts, "extents")))
-		return false;
-	src = c.model->src;
-	c.rank = pv_ranks_read(&src, &(struct pv_rank_request){});
-	CM_ASSERT(c.rank);
-	for (unsigned int leg = 0; leg < legs->leg_count; leg++) {
-		leg_pv_choose(&c, leg, extents);
-		if (!c.pv[leg])
-			return false;
-	}
-	named = args_of(opts->positional[0]);
-	for (unsigned int leg = 0; leg < legs->leg_count; leg++)
-		resolve_pv_emit(c.pv[leg]->path, resolve_pv_ranges(pv_argument(&c, c.pv[leg])),
-				&named);
-	ordered.positional = (const char **)named.word;
-	ordered.positional_count = named.count;
-	if (extension_try(vg, legs, &ordered, "normal") != LEGS_APART) {
-		args_free(&named);
-		return false;
-	}
-	opts_set_positional(opts, named);
-	opts_set(opts, "alloc", "normal");
-	return true;
-}
-
-/* "cling" holds whatever is allocated in the meantime. Only "normal" can enter a new domain. */
-static bool policy_choose(const char *vg, const struct legs *legs, struct opts *opts)
-{
-	enum trial trial = extension_try(vg, legs, opts, "cling");
-	bool may_leave = has_policy(legs, opts, "normal");
-
-	if (trial == NO_EXTENSION && may_leave) {
-		trial = extension_try(vg, legs, opts, "normal");
-		if (trial == LEGS_APART)
-			return true;
-	}
-	opts_set(opts, "alloc", "cling");
-	if (trial != LEGS_JOINED)
-		return true;
-	/* By default LVM clings to the PV on which a leg begins. Now it takes the last one. */
-	settings_override(opts, "allocation/maximise_cling=0");
-	return extension_try(vg, legs, opts, "cling") == LEGS_APART ||
-	       (may_leave && pvs_name_in_order(vg, legs, opts));
-}
-
-static int array_tags_edit(const void *vg, const char *text, char **edited, struct cm_errmsg *err)
-{
-	return domain_edit_array_tags(text, vg, domains_arrays(), edited, err);
-}
-
-/* Only tags can steer LVM's allocator, so the PVs get some if it would cross the legs. */
-static bool arrays_cling(const struct vg_lv *lv, const struct legs *legs, struct opts *opts)
-{
-	const char *alloc = policy_of(legs, opts), *given = opts_value(opts, "config");
-	const struct vg_model *model;
-	ARGS_AUTO tags = {};
-
-	if (extension_try(lv->vg, legs, opts, alloc) != LEGS_JOINED)
-		return true;
-	if (metadata_edit(lv->vg, opts, array_tags_edit, lv->vg) != STOCK_OK)
-		return false;
-	model = metadata_model(lv->vg, opts);
-	if (!model)
-		return false;
-	for_each_pv(pv, model) {
-		char tag[sizeof(ARRAY_TAG) + ARRAY_ID_BYTES];
-
-		(void)snprintf(tag, sizeof(tag), ARRAY_TAG "%s",
-			       pv_array(domains_arrays(), pv->uuid));
-		args_add_once(&tags, tag);
-	}
-	given = given ? strdupa(given) : NULL;
-	cling_tags_set(opts, &tags);
-	if (extension_try(lv->vg, legs, opts, alloc) == LEGS_APART)
-		return true;
-	opts_set(opts, "config", given);
-	return false;
-}
-
-/* Would LVM, which separates only the new extents, put a leg on the PV of another? */
-static bool crosses_pvs(const char *vg, const struct legs *legs, const struct opts *opts)
-{
-	const char *size = opts_value(opts, "size"), *extents = opts_value(opts, "extents");
-	const struct vg_model *model = metadata_model(vg, opts);
-	uint64_t bytes = UINT64_MAX;
-	bool may_leave_pv = opts->positional_count > 1 || opts_has(opts, "stripes");
-
-	/* The number is at least the growth. A leg stays on PVs with that much room. */
-	if (size)
-		(void)resolve_size(size, 'm', &bytes);
-	else if (extents && !strchr(extents, '%'))
-		bytes = strtoull(extents, NULL, 10) * legs->extent_bytes;
-	if (!model)
-		return false;
 	for_each_pv(pv, model)
-		may_leave_pv |= args_hold(&legs->leg_pv, pv->path) &&
-				vg_model_pv_free(model, pv) * legs->extent_bytes < bytes;
-	return may_leave_pv && extension_try(vg, legs, opts, policy_of(legs, opts)) == LEGS_JOINED;
+		if (args_hold(&e->legs.leg_pv, pv->path) &&
+		    vg_model_pv_free(model, pv) < e->growth.extents)
+			return false;
+	return e->opts->positional_count < 2 && e->growth.stripes == 1 && !domains_arrays();
 }
 
-static bool extension_confine(const struct vg_lv *lv, const struct legs *legs, struct opts *opts)
+static void pv_take(void *ctx, uint32_t nr, const char *uuid, const char *device,
+		    const char *ranges)
 {
-	bool needs_cling = domains_load(lv->vg, opts)->count || lv->is_moving;
-	bool shares_array;
+	struct extension *e = ctx;
 
-	if (has_policy(legs, opts, "anywhere") || has_policy(legs, opts, "contiguous"))
-		return true;
-	if (needs_cling && !policy_choose(lv->vg, legs, opts))
-		return false;
-	domains_count_arrays(true);
-	shares_array = domains_arrays() && !opts_has(opts, "test") && !arrays_cling(lv, legs, opts);
-	domains_count_arrays(false);
-	if (!needs_cling && crosses_pvs(lv->vg, legs, opts) && !policy_choose(lv->vg, legs, opts))
-		return false;
-	if (shares_array)
-		domains_warn_shared(lv->vg, lv->lv);
-	return true;
+	args_add(&e->tags, uuid);
+	args_addf(&e->tags, "%u", nr);
+	if (device)
+		resolve_pv_emit(device, ranges, &e->ordered);
+}
+
+/* Divides the domains, or else @arrays, and fills e->ordered and e->tags. */
+static bool division_find(struct extension *e, const struct pv_arrays *arrays)
+{
+	const struct vg_model *model = metadata_model(e->lv->vg, e->opts);
+	const struct spread_request request = {
+		.named = { (const char *const *)e->named.word, (uint32_t)e->named.count },
+		.arrays = arrays, .allows_missing = true,
+	};
+
+	args_free(&e->tags);
+	args_free(&e->ordered);
+	args_add(&e->ordered, *e->opts->positional);
+	return vg_model_lv(model, e->lv->lv) &&
+	       !mir_spread_growth(model, e->mir, &request, &e->growth);
+}
+
+/* If a leg cannot cling, LVM gives the PVs to the stripes in the order of its arguments. */
+static enum trial order_steer(struct extension *e, enum trial worst)
+{
+	struct opts ordered = *e->opts;
+	enum trial trial;
+
+	if (e->ordered.count != 1 + e->legs.leg_count * e->growth.stripes ||
+	    !pv_rank_keeps_size(opts_value(e->opts, "size"), opts_value(e->opts, "extents")))
+		return NO_EXTENSION;
+	ordered.positional = (const char **)e->ordered.word;
+	ordered.positional_count = e->ordered.count;
+	trial = extension_try(e, &ordered, policy_of(&e->legs, e->opts), NULL);
+	if (trial <= worst) {
+		opts_set_positional(e->opts, e->ordered);
+		e->ordered = (struct args){};
+	}
+	return trial;
+}
+
+static int tags_edit(const void *change, const char *text, char **edited, struct cm_errmsg *err)
+{
+	return domain_edit_pv_tags(text, change, edited, err);
+}
+
+static struct pv_tag_change tag_change_of(const struct vg_lv *lv, const struct args *pairs)
+{
+	return (struct pv_tag_change){ lv->vg, tag_prefix, (const char *const *)pairs->word,
+				       pairs->count / 2 };
+}
+
+/*
+ * Only tags can lead a leg over several free areas. The trial has them in a shadow VG, so a refusal
+ * writes nothing. Without maximise_cling, a leg gets only PVs that share a tag with its last one.
+ */
+static enum trial tags_steer(struct extension *e, enum trial worst)
+{
+	const struct pv_tag_change change = tag_change_of(e->lv, &e->tags);
+	const char *given = opts_value(e->opts, "config");
+	ARGS_AUTO names = {};
+	enum trial trial;
+
+	(void)snprintf(tag_prefix, sizeof(tag_prefix), LEG_TAG "%s_", e->mir->lv_uuid);
+	for (unsigned int leg = 0; leg < e->legs.leg_count; leg++)
+		args_addf(&names, "%s%u", tag_prefix, leg);
+	cling_tags_set(e->opts, &names);
+	settings_override(e->opts, "allocation/maximise_cling=0");
+	shadow_vg_suppose(tags_edit, &change);
+	trial = extension_try(e, e->opts, "cling", NULL);
+	shadow_vg_suppose(NULL, NULL);
+	has_tags = trial <= worst && !opts_has(e->opts, "test");
+	if (!has_tags)
+		opts_set(e->opts, "config", given);
+	/* A test may not write the tags, and fits without them if the legs may go anywhere. */
+	if (trial <= worst)
+		opts_set(e->opts, "alloc", has_tags ? "cling" : "anywhere");
+	return trial;
+}
+
+/* Makes LVM follow a division, if the result is then at least as good as @worst. */
+static enum trial division_steer(struct extension *e, enum trial worst)
+{
+	enum trial trial;
+
+	if (!division_find(e, worst == LEGS_APART ? domains_arrays() : NULL))
+		return NO_EXTENSION;
+	trial = order_steer(e, worst);
+	if (trial > worst && !has_policy(&e->legs, e->opts, "contiguous"))
+		trial = tags_steer(e, worst);
+	return trial <= worst ? trial : NO_EXTENSION;
+}
+
+/* Tries to do better than @own, which is LVM's choice. Separate arrays must not cost extents. */
+static enum trial extension_improve(struct extension *e, enum trial own)
+{
+	enum trial trial = NO_EXTENSION;
+
+	if (!e->mir || e->legs.unknown || (own == NO_EXTENSION && e->growth.stays) ||
+	    newlegs_named_pvs(e->lv, e->opts, &e->named) != STOCK_OK ||
+	    (own != ARRAY_SHARED && !division_find(e, NULL)))
+		return own;
+	e->growth.may_shrink = false;
+	if (domains_arrays())
+		trial = division_steer(e, LEGS_APART);
+	if (trial == NO_EXTENSION && own != ARRAY_SHARED)
+		trial = division_steer(e, ARRAY_SHARED);
+	return MIN(trial, own);
+}
+
+/* Returns what the command will do with the options that this leaves. */
+static enum trial extension_confine(struct extension *e, bool needs_cling)
+{
+	enum trial trial = needs_cling ? extension_try(e, e->opts, "cling", NULL) : NO_EXTENSION;
+
+	if (trial != LEGS_APART)
+		trial = extension_try(e, e->opts, policy_of(&e->legs, e->opts), &e->growth.extents);
+	else
+		opts_set(e->opts, "alloc", "cling");
+	if (trial != LEGS_APART)
+		trial = extension_improve(e, trial);
+	/* Room may become free before LVM runs, and only "normal" would enter any domain then. */
+	if (trial == NO_EXTENSION && needs_cling)
+		opts_set(e->opts, "alloc", "cling");
+	return trial;
+}
+
+static int extension_plan(struct extension *e, const struct args *domains)
+{
+	const struct vg_model *model = metadata_model(e->lv->vg, e->opts);
+	bool needs_cling = domains->count || e->lv->is_moving;
+	const char *stripes = opts_value(e->opts, "stripes");
+	const struct mir_sub *leg;
+	enum trial trial;
+
+	if (!model)
+		return -EIO;
+	e->mir = vg_model_mir(model, e->lv->lv);
+	leg = e->mir && e->mir->leg_count ? e->mir->leg : NULL;
+	e->growth.stripes = leg && !stripes ? leg->seg[leg->seg_count - 1].area_count :
+					      (uint32_t)strtoul(stripes ?: "1", NULL, 10);
+	e->growth.extents = growth_estimate(&e->legs, e->opts);
+	e->growth.may_shrink = e->growth.extents == UNKNOWN_GROWTH;
+	e->growth.stays = !has_policy(&e->legs, e->opts, "normal");
+	if (has_policy(&e->legs, e->opts, "anywhere") || (!needs_cling && surely_stays(e, model)))
+		return 0;
+	trial = extension_confine(e, needs_cling && !has_policy(&e->legs, e->opts, "contiguous"));
+	if (trial == ARRAY_SHARED)
+		domains_warn_shared(e->lv->vg, e->lv->lv);
+	return trial == LEGS_JOINED ? -ENOSPC : 0;
 }
 
 int spread_confine(const struct vg_lv *lv, struct opts *opts)
 {
+	struct extension e = { .lv = lv, .opts = opts, .growth = { .take = pv_take, .ctx = &e } };
+	struct pv_tag_change change;
 	const struct args *domains;
-	struct legs legs;
 	int r;
 
 	if (!lv->is_mirror || lv->is_moving_plain || lv->lock != VG_LOCK_DLM)
@@ -363,13 +379,37 @@ int spread_confine(const struct vg_lv *lv, struct opts *opts)
 		return -EIO;
 	if (domains->count)
 		cling_tags_set(opts, domains);
-	r = legs_read(lv, opts, &legs) == STOCK_OK ? 0 : -EIO;
+	r = legs_read(lv, opts, &e.legs) == STOCK_OK ? 0 : -EIO;
 	if (!r && lv->is_moving)
-		legs_add_destination(lv, opts, &legs);
-	if (!r && !extension_confine(lv, &legs, opts))
-		r = -ENOSPC;
-	legs_free(&legs);
+		legs_add_destination(lv, opts, &e.legs);
+	if (!r)
+		r = extension_plan(&e, domains);
+	change = tag_change_of(lv, &e.tags);
+	if (has_tags && metadata_edit(lv->vg, opts, tags_edit, &change) != STOCK_OK) {
+		has_tags = false;
+		r = -EIO;
+	}
+	legs_free(&e.legs);
+	mir_free(e.mir);
+	args_free(&e.named);
+	args_free(&e.ordered);
+	args_free(&e.tags);
 	return r;
+}
+
+bool spread_has_tags(void)
+{
+	return has_tags;
+}
+
+/* Tags that remain do no harm, because only this mirror's next such command names them. */
+void spread_release(const struct vg_lv *lv, const struct opts *opts)
+{
+	const struct pv_tag_change change = tag_change_of(lv, &(struct args){});
+
+	if (has_tags)
+		(void)metadata_edit(lv->vg, opts, tags_edit, &change);
+	has_tags = false;
 }
 
 int spread_refuse(const struct vg_lv *lv, const struct opts *opts, int r)
@@ -377,8 +417,20 @@ int spread_refuse(const struct vg_lv *lv, const struct opts *opts, int r)
 	if (r != -ENOSPC)
 		return STOCK_FAILED;
 	(void)fprintf(stderr, "  Cannot extend %s/%s: two legs would share a failure domain. "
-		      "Extend it in smaller steps, or add a PV for the leg that lacks room; "
+		      "Extend it by less, or add a PV for the leg that lacks room; "
 		      DOMAINS_OVERRIDE ".\n", lv->vg, lv->lv);
 	policy_explain_snapshots(lv, opts);
 	return STOCK_FAILED;
+}
+
+int spread_prepare(const struct vg_lv *lv, struct opts *opts)
+{
+	size_t set_count = opts->plain.count;
+	int r = spread_confine(lv, opts);
+
+	if (r)
+		return spread_refuse(lv, opts, r);
+	if (opts->plain.count != set_count || opts->placed.count)
+		opts_rebuild_argv(opts);
+	return STOCK_OK;
 }

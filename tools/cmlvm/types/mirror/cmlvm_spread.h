@@ -14,11 +14,17 @@ int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_re
 	       const char *text, char **edited, struct cm_errmsg *err);
 
 /*
- * Adds to @opts the --alloc and --config that confine the extension of @lv. Returns 0; -ENOSPC,
- * silently, if two legs would share a domain; or -EIO after a message.
+ * Gives @opts the --alloc, --config or PVs that confine the extension of @lv, and may tag PVs for
+ * it. Returns 0; -ENOSPC, silently, if two legs would share a domain; or -EIO after a message.
  */
 int spread_confine(const struct vg_lv *lv, struct opts *opts);
 /* Explains such an error @r, and returns an exit code. */
 int spread_refuse(const struct vg_lv *lv, const struct opts *opts, int r);
+/* Does both, and updates opts->argv. Returns an exit code. */
+int spread_prepare(const struct vg_lv *lv, struct opts *opts);
+
+/* Removes those tags, if there are any, once the extension has run or failed. */
+void spread_release(const struct vg_lv *lv, const struct opts *opts);
+bool spread_has_tags(void);
 
 #endif
