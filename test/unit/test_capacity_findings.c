@@ -41,13 +41,27 @@ json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, cons
 	return doc;
 }
 
-static const char *findings(int metadata_percent)
+json_t *survey_vg(json_t *doc, const struct reported_vg *)
 {
-	json_auto_t *probes = json_pack("{s{s{si}}}", "vgs", "vg", "metadata_percent",
-					metadata_percent);
+	return doc;
+}
+
+static bool is_nearly_full(uint64_t used_percent)
+{
+	struct reported_vg vg = { .used_percent = used_percent };
+	json_auto_t *doc = json_object();
+
+	survey_capacity(doc, &report,
+			&(struct storage_facts){ .listed = { .vg_count = 1, .vg = &vg } });
+	return doc_flag(doc, "is_nearly_full");
+}
+
+static const char *findings(uint64_t metadata_percent)
+{
+	struct probed_vg vg = { .name = "vg", .metadata_percent = metadata_percent };
 
 	*found = '\0';
-	survey_capacity(NULL, &report, probes);
+	survey_capacity(NULL, &report, &(struct storage_facts){ .probes = { 1, &vg } });
 	return found;
 }
 
@@ -67,6 +81,7 @@ int main(void)
 {
 	IS_STR(findings(89), "", "a metadata area with room");
 	IS_STR(findings(90), "the metadata area of vg is 90% full", "and without");
+	OK(!is_nearly_full(89) && is_nearly_full(90), "the space of a VG");
 
 	report.cluster_logs_max = 1024;
 	report.cluster_logs = 921;

@@ -55,10 +55,13 @@ static void others_add(uint32_t count)
 
 static const char *findings(void)
 {
+	struct dm_pool *mem = dm_pool_create("test", 4096);
+	struct node_report listed = report_storage_decode(mem, doc);
 	static char text[1024];
 
 	(void)json_object_del(doc, "findings");
-	survey_sharing(doc, &report);
+	survey_sharing(doc, &report, &listed);
+	dm_pool_destroy(mem);
 	*text = '\0';
 	DOC_EACH(finding, doc_get(doc, "findings"))
 		(void)snprintf(text + strlen(text), sizeof(text) - strlen(text), "%s: %s",

@@ -20,6 +20,7 @@
 #define EVENTS_MAX	100U
 #define LEAST_WAIT_MS	700U	/* on a busy node, this process may start after its deadline */
 #define PIECE_BYTES	1000
+#define POOL_STEP_BYTES	4096
 #define HEAP_STEP_BYTES	(4 << 20)
 
 json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt, ...)
@@ -41,6 +42,11 @@ json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, cons
 void survey_silence(json_t *doc, const char *source)
 {
 	survey_finding(doc, FINDING_DAEMON_SILENT, NULL, "%s does not answer", source);
+}
+
+json_t *survey_vg(json_t *doc, const struct reported_vg *vg)
+{
+	return doc_get(doc_get(doc, "vgs"), vg->uuid);
 }
 
 json_t *survey_peer(json_t *doc, uint32_t nodeid, const char *name)
@@ -104,7 +110,7 @@ static int csnapd_check(const char *socket, json_t *answer)
 static struct report report;	/* too large for the stack */
 
 static void status_add(json_t *doc, struct checks *checks, const json_t *probes,
-		       struct node_facts *facts)
+		       struct storage_facts *storage, struct node_facts *facts)
 {
 	const struct report_ask ask = { .socket = CMIRRORD_SOCKET, .is_brief = true,
 					.end_ms = checks->limit.end_ms,
@@ -119,7 +125,7 @@ static void status_add(json_t *doc, struct checks *checks, const json_t *probes,
 		cmirrord_facts_take(&facts->cmirrord, &report);
 		node_add(doc, &report);
 	}
-	survey_storage(doc, probes);
+	survey_storage(doc, &storage->probes, probes_are_recent(probes));
 	r = checks_result(checks, "csnapd");
 	if (r && r != -ECONNREFUSED)
 		survey_silence(doc, "csnapd");
@@ -127,9 +133,10 @@ static void status_add(json_t *doc, struct checks *checks, const json_t *probes,
 		report_snapshots_read(&report, CM_RUN_DIR, 1);
 	CM_ASSERT(!r);	/* no memory, as in doc.h */
 	survey_volumes(doc, &report, checks->limit.end_ms);
-	survey_capacity(doc, &report, probes);
+	storage->listed = report_storage_decode(storage->mem, doc);
+	survey_capacity(doc, &report, storage);
 	survey_load(doc);
-	survey_sharing(doc, &report);
+	survey_sharing(doc, &report, &storage->listed);
 	events_add(doc, &report);
 }
 
@@ -149,10 +156,12 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	struct checks checks = { INVENTORY_DIR,
 				 .limit.end_ms = MAX(end_ms, now_ms + LEAST_WAIT_MS) };
 	struct checks raid = checks;
+	struct storage_facts storage = { .mem = dm_pool_create("survey", POOL_STEP_BYTES) };
 	NODE_FACTS_AUTO *facts = node_facts_new();
 
 	(void)mallopt(M_TOP_PAD, HEAP_STEP_BYTES);
-	survey_pvs_ask(&checks, probes);
+	storage.probes = probes_decode(storage.mem, probes);
+	survey_pvs_ask(&checks, &storage);
 	survey_settings_ask(&checks, probes);
 	checks_add(&checks, "csnapd", csnapd_check, CSNAPD_SOCKET);
 	survey_node_ask(&checks, !strcmp(text, " corosync"));
@@ -160,15 +169,16 @@ static int survey_run(struct work *w, struct cm_errmsg *err)
 	survey_raid_start(&raid);
 	/* Before the status, which then shows the mirror of any command that has ended. */
 	creations_each(CREATIONS_DIR, creation_add, doc);
-	status_add(doc, &checks, probes, facts);
+	status_add(doc, &checks, probes, &storage, facts);
 	doc_share(doc);
 	if (!doc_flag(probes, "is_local"))
 		survey_shared_vgs(doc, probes);
 	survey_raid(doc, &raid);
-	survey_pvs(doc, &checks, probes);
+	survey_pvs(doc, &checks, &storage);
 	survey_settings(doc, &checks);
 	survey_node(doc, &checks, facts);
 	survey_notify(doc, &facts->files.conf.notify);
+	dm_pool_destroy(storage.mem);
 	text = doc_pack(doc);
 	if (!text) {
 		cm_err_set(err, "no memory for the report");

@@ -56,23 +56,23 @@ static void snapshots_judge(const struct gauge *gauge, const struct report *repo
 	origins_judge(gauge, exclusive, MIR_SNAPSHOTS_MAX);
 }
 
-static void metadata_judge(const struct gauge *gauge, const json_t *probes)
+static void metadata_judge(const struct gauge *gauge, const struct probes *probes)
 {
-	DOC_EACH_MEMBER(vg, doc_get(probes, "vgs"))
-		if (doc_number(vg, "metadata_percent") >= gauge->warning_percent)
+	EACH_OF(vg, probes, vg)
+		if (vg->metadata_percent >= gauge->warning_percent)
 			survey_finding(gauge->doc, FINDING_CAPACITY,
 				       "remove LVs, or add a PV with a larger area on each array; "
 				       "see Room for metadata in troubleshooting.md",
-				       "the metadata area of %s is %" PRIu64 "%% full", DOC_KEY(vg),
-				       doc_number(vg, "metadata_percent"));
+				       "the metadata area of %s is %" PRIu64 "%% full", vg->name,
+				       vg->metadata_percent);
 }
 
 /* The merge makes the finding, because it is about a VG and not about this node. */
-static void vgs_judge(const struct gauge *gauge)
+static void vgs_judge(const struct gauge *gauge, const struct node_report *listed)
 {
-	DOC_EACH_MEMBER(vg, doc_get(gauge->doc, "vgs"))
-		if (doc_number(vg, "used_percent") >= gauge->warning_percent)
-			doc_set(vg, "is_nearly_full", json_true());
+	EACH_OF(vg, listed, vg)
+		if (vg->used_percent >= gauge->warning_percent)
+			doc_set(survey_vg(gauge->doc, vg), "is_nearly_full", json_true());
 }
 
 static void space_judge(const struct gauge *gauge, const char *dir)
@@ -89,7 +89,7 @@ static void space_judge(const struct gauge *gauge, const char *dir)
 			       FREE_MIN_KIB >> 10);
 }
 
-void survey_capacity(json_t *doc, const struct report *report, const json_t *probes)
+void survey_capacity(json_t *doc, const struct report *report, const struct storage_facts *storage)
 {
 	struct cm_errmsg ignored;	/* survey_settings() reports it */
 	struct gauge gauge = { .doc = doc };
@@ -113,6 +113,6 @@ void survey_capacity(json_t *doc, const struct report *report, const json_t *pro
 	count_judge(&gauge, members, DISK_SLOTS_MAX - 1, "nodes run one mirror",
 		    "activate it on fewer nodes");
 	snapshots_judge(&gauge, report);
-	metadata_judge(&gauge, probes);
-	vgs_judge(&gauge);
+	metadata_judge(&gauge, &storage->probes);
+	vgs_judge(&gauge, &storage->listed);
 }

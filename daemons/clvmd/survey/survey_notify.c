@@ -21,9 +21,11 @@ void survey_notify(json_t *doc, const struct notify_conf *conf)
 	if (!is_running && (*conf->mail || *conf->program))
 		survey_finding(doc, FINDING_WARNING, "systemctl restart cmirror-notify",
 			       "cmirror-notify is not running, so this node sends no notification");
-	DOC_EACH_MEMBER(state, channels)
-		if (is_running && doc_flag(state, "is_failing"))
+	DOC_EACH_MEMBER(channel, channels) {
+		struct channel_state state = channel_state_decode(channel);
+
+		if (is_running && state.is_failing)
 			survey_finding(doc, FINDING_WARNING, ADVICE,
-				       "a notification is not delivered: %s",
-				       doc_text(state, "error"));
+				       "a notification is not delivered: %s", state.error ?: "");
+	}
 }

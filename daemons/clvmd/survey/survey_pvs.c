@@ -25,131 +25,160 @@ static int label_check(const char *path, json_t *answer)
 	return 0;
 }
 
-static const char *path_add(json_t *pv)
+struct label {
+	enum reach reach;
+	uint64_t stamp;	/* of its metadata, or 0 */
+};
+
+static const struct storage_facts *surveyed;	/* for the check, which runs in a child */
+
+static const char *path_of(struct dm_pool *mem, dev_t dev)
 {
-	dev_t dev = doc_number(pv, "dev");
-	char link[64], target[PATH_MAX] = "", *name;
+	char link[64], target[PATH_MAX] = "", *name, *path;
 
 	(void)snprintf(link, sizeof(link), "/sys/dev/block/%u:%u", major(dev), minor(dev));
 	(void)!readlink(link, target, sizeof(target) - 1);
 	name = basename(target);
 	while (strchr(name, '!'))	/* sysfs has cciss!c0d0 for cciss/c0d0 */
 		*strchr(name, '!') = '/';
-	doc_printf(pv, "path", "/dev/%s", name);
-	return doc_text(pv, "path");
+	(void)stpcpy(stpcpy(POOL_ARRAY(mem, path, sizeof("/dev/") + strlen(name)), "/dev/"), name);
+	return path;
 }
 
-void survey_pvs_ask(struct checks *checks, const json_t *probes)
+void survey_pvs_ask(struct checks *checks, const struct storage_facts *storage)
 {
-	DOC_EACH_MEMBER(vg, doc_get(probes, "vgs"))
-		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
-			if (doc_is(pv, "reach", "ok"))
-				checks_add(checks, DOC_KEY(pv), label_check, path_add(pv));
+	EACH_OF(vg, &storage->probes, vg) {
+		EACH_OF(pv, vg, pv) {
+			if (pv->reach != REACH_OK)
+				continue;
+			pv->path = path_of(storage->mem, pv->dev);
+			checks_add(checks, pv->uuid, label_check, pv->path);
+		}
+	}
 }
 
 /* A PV that is merely slow must not be critical, so only the monitor calls one hung. */
-static const char *reach_of(struct checks *checks, const char *uuid, const json_t *probed)
+static struct label label_await(struct checks *checks, const struct probed_pv *pv)
 {
-	if (checks_disk_result(checks, uuid,
-			       doc_number(doc_get(doc_get(probed, "pvs"), uuid), "dev")))
-		return "unknown";
-	return doc_is(checks_answer(checks, uuid), "uuid", uuid) ? "ok" : "unreachable";
+	const json_t *answer;
+
+	if (checks_disk_result(checks, pv->uuid, pv->dev))
+		return (struct label){ .reach = REACH_UNKNOWN };
+	answer = checks_answer(checks, pv->uuid);
+	if (!doc_is(answer, "uuid", pv->uuid))
+		return (struct label){ .reach = REACH_UNREACHABLE };
+	return (struct label){ REACH_OK, doc_number(answer, "stamp") };
+}
+
+static const struct probed_vg *probed_vg(const struct reported_vg *vg)
+{
+	static const struct probed_vg none;
+
+	EACH_OF(probed, &surveyed->probes, vg)
+		if (!strcmp(probed->name, vg->name))
+			return probed;
+	return &none;
+}
+
+static void reach_set(json_t *doc, const struct reported_vg *vg, struct reported_pv *pv,
+		      enum reach reach)
+{
+	pv->reach = reach;
+	doc_set_text(doc_get(doc_get(survey_vg(doc, vg), "pvs"), pv->uuid), "reach",
+		     reach_word(reach));
 }
 
 /* The metadata of @vg if a working PV has newer than the inventory, or NULL. free() it. */
-static char *newer_text(const json_t *vg, const json_t *probed)
+static char *newer_text(const struct reported_vg *vg)
 {
-	DOC_EACH_MEMBER(from, doc_get(probed, "pvs")) {
-		struct vgtext_pv pv = { .uuid = DOC_KEY(from), .path = doc_text(from, "path") };
+	const struct probed_vg *probed = probed_vg(vg);
+
+	EACH_OF(from, probed, pv) {
+		const struct reported_pv *listed = vg_pv(vg, from->uuid);
+		struct vgtext_pv pv = { .uuid = from->uuid, .path = from->path };
 		struct cm_errmsg ignored;
 		uint64_t stamp, seqno;
 		char *text;
 
-		if (!doc_is(doc_get(doc_get(vg, "pvs"), pv.uuid), "reach", "ok") ||
-		    vgtext_stamp(&pv, &stamp) || stamp == doc_number(probed, "stamp") ||
-		    vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, doc_text(vg, "name"),
-				doc_text(vg, "uuid"), &text, &seqno, &ignored))
+		if (!listed || listed->reach != REACH_OK ||
+		    vgtext_stamp(&pv, &stamp) || stamp == probed->stamp ||
+		    vgtext_read(&(struct vgtext_pvs){ .count = 1, .pv = &pv }, vg->name, vg->uuid,
+				&text, &seqno, &ignored))
 			continue;
-		if (seqno > doc_number(vg, "seqno"))
+		if (seqno > vg->seqno)
 			return text;
 		free(text);
 	}
 	return NULL;
 }
 
-/* @both is the JSON of a VG in the report and in the probes. Answers the PVs that have left it. */
-static int removal_check(const char *both, json_t *answer)
+/* Answers the PVs that have left the VG. */
+static int removal_check(const char *vg_uuid, json_t *answer)
 {
-	json_auto_t *pair = json_loads(both, 0, NULL);
-	const json_t *vg = json_array_get(pair, 0);
-	char *text = newer_text(vg, json_array_get(pair, 1));
+	const struct reported_vg *vg = report_vg(&surveyed->listed, vg_uuid);
+	char *text = newer_text(vg);
 
-	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
-		if (text && !metadata_has_id(text, DOC_KEY(pv)))
-			doc_set_add(answer, DOC_KEY(pv));
+	EACH_OF(pv, vg, pv)
+		if (text && !metadata_has_id(text, pv->uuid))
+			doc_set_add(answer, pv->uuid);
 	free(text);
 	return 0;
 }
 
+static bool has_unreachable_pv(const struct reported_vg *vg)
+{
+	EACH_OF(pv, vg, pv)
+		if (pv->reach == REACH_UNREACHABLE)
+			return true;
+	return false;
+}
+
 /* After vgreduce, a PV may be wiped or unmapped before the monitor has read the new metadata. */
-static void removed_excuse(json_t *failing, const json_t *probes, const struct checks *first)
+static void removed_excuse(json_t *doc, const struct checks *first)
 {
 	struct checks checks = { first->lock_dir, .limit.end_ms = first->limit.end_ms,
 				 .limit.waited_ms = first->limit.waited_ms };
-	json_auto_t *arguments = json_array();
 
-	DOC_EACH_MEMBER(vg, failing) {
-		json_t *probed = doc_get(doc_get(probes, "vgs"), doc_text(vg, "name"));
-		json_auto_t *pair = json_pack("[OO]", vg, probed);
-		char *both = json_dumps(pair, DOC_DUMP_FLAGS);
-
-		checks_add(&checks, DOC_KEY(vg), removal_check,
-			   doc_string(doc_append(arguments, json_string(both))));
-		free(both);
-	}
+	EACH_OF(vg, &surveyed->listed, vg)
+		if (has_unreachable_pv(vg))
+			checks_add(&checks, vg->uuid, removal_check, vg->uuid);
+	if (!checks.first)
+		return;
 	checks_start(&checks);
-	DOC_EACH_MEMBER(vg, failing)
-		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs"))
-			if (!checks_result(&checks, DOC_KEY(vg)) &&
-			    doc_get(checks_answer(&checks, DOC_KEY(vg)), DOC_KEY(pv)))
-				doc_set_text(pv, "reach", "unused");
+	EACH_OF(vg, &surveyed->listed, vg)
+		if (has_unreachable_pv(vg) && !checks_result(&checks, vg->uuid))
+			EACH_OF(pv, vg, pv)
+				if (set_has(checks_answer(&checks, vg->uuid), pv->uuid))
+					reach_set(doc, vg, pv, REACH_UNUSED);
 }
 
-/* Whether the working PVs have metadata, but none has that of the inventory. */
-static bool is_outdated(const json_t *vg, const struct checks *checks, const json_t *probed)
+/* A VG is outdated if its working PVs have metadata, but none has that of the inventory. */
+static void labels_judge(json_t *doc, struct checks *checks, const struct reported_vg *vg)
 {
-	bool has_other = false;
+	const struct probed_vg *probed = probed_vg(vg);
+	bool has_same = false, has_other = false;
 
-	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
-		uint64_t stamp = doc_number(checks_answer(checks, DOC_KEY(pv)), "stamp");
+	EACH_OF(pv, vg, pv) {
+		const struct probed_pv *probe = probed_pv(probed, pv->uuid);
+		struct label label;
 
-		if (!stamp || !doc_is(pv, "reach", "ok"))
+		if (!probe || pv->reach != REACH_OK)
 			continue;
-		if (stamp == doc_number(probed, "stamp"))
-			return false;
-		has_other = true;
+		label = label_await(checks, probe);
+		reach_set(doc, vg, pv, label.reach);
+		has_same |= label.stamp && label.stamp == probed->stamp;
+		has_other |= label.stamp && label.stamp != probed->stamp;
 	}
-	return has_other;
+	if (has_other && !has_same) {
+		doc_set(survey_vg(doc, vg), "is_outdated", json_true());
+		probes_request();
+	}
 }
 
-void survey_pvs(json_t *doc, struct checks *checks, const json_t *probes)
+void survey_pvs(json_t *doc, struct checks *checks, const struct storage_facts *storage)
 {
-	json_auto_t *failing = json_object();
-
-	DOC_EACH_MEMBER(vg, doc_get(doc, "vgs")) {
-		const json_t *probed = doc_get(doc_get(probes, "vgs"), doc_text(vg, "name"));
-
-		DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
-			if (doc_is(pv, "reach", "ok"))
-				doc_set_text(pv, "reach", reach_of(checks, DOC_KEY(pv), probed));
-			if (doc_is(pv, "reach", "unreachable"))
-				doc_set(failing, DOC_KEY(vg), json_incref(vg));
-		}
-		if (is_outdated(vg, checks, probed)) {
-			doc_set(vg, "is_outdated", json_true());
-			probes_request();
-		}
-	}
-	if (json_object_size(failing))
-		removed_excuse(failing, probes, checks);
+	surveyed = storage;
+	EACH_OF(vg, &storage->listed, vg)
+		labels_judge(doc, checks, vg);
+	removed_excuse(doc, checks);
 }

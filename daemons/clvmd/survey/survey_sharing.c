@@ -11,22 +11,18 @@
 #include "kmod/uapi/csnap_wire.h"
 #include "lib/report/snapshots.h"
 
-static bool is_accepted(const json_t *doc, const char *origin)
+static bool is_accepted(const struct node_report *listed, const char *origin)
 {
 	size_t vg_len = strcspn(origin, "/");
 
-	DOC_EACH_MEMBER(vg, doc_get(doc, "vgs"))
-		if (strlen(doc_text(vg, "name")) == vg_len &&
-		    !strncmp(doc_text(vg, "name"), origin, vg_len))
-			return doc_get(doc_get(doc_get(vg, "accepted"), basename(origin)),
-				       finding_kind(FINDING_EXCLUSIVE_ONLY));
+	EACH_OF(vg, listed, vg)
+		if (strlen(vg->name) == vg_len && !strncmp(vg->name, origin, vg_len))
+			return vg_accepts(vg, basename(origin), FINDING_EXCLUSIVE_ONLY);
 	return false;
 }
 
 static void origin_report(json_t *doc, const char *origin, const char *cause, const char *remedy)
 {
-	if (is_accepted(doc, origin))
-		return;
 	doc_set_text(survey_finding(doc, FINDING_EXCLUSIVE_ONLY,
 				    finding_advice(FINDING_EXCLUSIVE_ONLY, origin, remedy).text,
 				    "it cannot be activated in shared mode: %s", cause),
@@ -60,15 +56,17 @@ static void node_judge(json_t *doc, const struct report *report, const char *ori
 			      "free some memory, or remove large snapshots");
 }
 
-void survey_sharing(json_t *doc, const struct report *report)
+void survey_sharing(json_t *doc, const struct report *report, const struct node_report *listed)
 {
 	json_auto_t *counts = json_object();
 	char cause[80];
 
 	/* These come from the metadata, so they include the origins that are inactive. */
-	DOC_EACH_MEMBER(snapshot, doc_get(doc, "snapshots"))
-		doc_count(counts, doc_text(snapshot, "origin"));
+	EACH_OF(snapshot, &listed->snapshots, lv)
+		doc_count(counts, snapshot->origin);
 	DOC_EACH_MEMBER(count, counts) {
+		if (is_accepted(listed, DOC_KEY(count)))
+			continue;
 		if (json_integer_value(count) <= CSNAP_STORES_PER_ORIGIN) {
 			node_judge(doc, report, DOC_KEY(count));
 			continue;

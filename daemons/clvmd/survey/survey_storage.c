@@ -85,16 +85,14 @@ static void logs_add(const json_t *inventory)
 	}
 }
 
-static void vg_judge(json_t *doc, const char *name, const json_t *inventory, const json_t *probed)
+static void vg_judge(json_t *doc, const json_t *inventory, const struct probed_vg *probed)
 {
 	json_t *pvs = doc_get(doc_get(inventory, "vg"), "pvs");
 	struct short_pv *short_pv = calloc(json_object_size(pvs) + 1, sizeof(*short_pv));
 	struct vg_state vg = {
-		.name = name, .is_read = doc_flag(probed, "is_read"),
-		.is_stuck = doc_flag(probed, "is_stuck"),
-		.has_unsynced_stop = doc_number(probed, "unsynced_stop") >
-				     doc_number(inventory, "stops"),
-		.lacks_metadata = doc_flag(probed, "lacks_metadata"), .short_pv = short_pv,
+		.name = probed->name, .is_read = probed->is_read, .is_stuck = probed->is_stuck,
+		.has_unsynced_stop = probed->unsynced_stop > doc_number(inventory, "stops"),
+		.lacks_metadata = probed->lacks_metadata, .short_pv = short_pv,
 		.outgrown = doc_get(inventory, "outgrown"),
 		.violations = doc_get(inventory, "violations"),
 	};
@@ -129,45 +127,42 @@ static void active_plain_add(json_t *vg)
 }
 
 /* Returns false unless the running monitor has read the VG. */
-static bool vg_add(json_t *doc, const char *name, json_t *probed, bool is_recent)
+static bool vg_add(json_t *doc, struct probed_vg *probed, bool is_recent)
 {
-	json_auto_t *inventory = inventory_load(name);
+	json_auto_t *inventory = inventory_load(probed->name);
 	json_t *vg = doc_get(inventory, "vg");
 
-	if (!doc_number(vg, "seqno") ||
-	    (*doc_text(probed, "uuid") && !doc_is(vg, "uuid", doc_text(probed, "uuid")))) {
-		vg_findings_add(doc, &(struct vg_state){ .name = name });
+	if (!doc_number(vg, "seqno") || (*probed->uuid && !doc_is(vg, "uuid", probed->uuid))) {
+		vg_findings_add(doc, &(struct vg_state){ .name = probed->name });
 		return false;
 	}
 	DOC_EACH_MEMBER(pv, doc_get(vg, "pvs")) {
-		const json_t *probe = doc_get(doc_get(probed, "pvs"), DOC_KEY(pv));
+		const struct probed_pv *probe = probed_pv(probed, DOC_KEY(pv));
 
-		doc_copy(pv, is_recent ? probe : NULL, "reach", NULL);
-		device_set(pv, doc_number(probe, "dev"));
+		doc_set_text(pv, "reach", probe && is_recent ? reach_word(probe->reach) : NULL);
+		device_set(pv, probe ? probe->dev : 0);
 	}
 	doc_set(doc_child(doc, "vgs"), doc_text(vg, "uuid"), json_incref(vg));
 	(void)json_object_update(doc_child(doc, "mirrors"), doc_get(inventory, "mirrors"));
 	(void)json_object_update(doc_child(doc, "snapshots"), doc_get(inventory, "snapshots"));
-	doc_copy(probed, inventory, "stamp", NULL);	/* for survey_pvs() */
-	doc_copy(probed, inventory, "metadata_percent", NULL);	/* for survey_capacity() */
+	probed->stamp = doc_number(inventory, "stamp");
+	probed->metadata_percent = doc_number(inventory, "metadata_percent");
 	logs_add(inventory);
 	active_plain_add(vg);
-	vg_judge(doc, name, inventory, probed);
-	return doc_flag(probed, "is_read");
+	vg_judge(doc, inventory, probed);
+	return probed->is_read;
 }
 
-void survey_storage(json_t *doc, const json_t *probes)
+void survey_storage(json_t *doc, struct probes *probes, bool is_recent)
 {
-	bool is_recent = probes_are_recent(probes);
-
 	doc_set(doc, "lists_all_vgs", json_boolean(is_recent));
 	if (!is_recent)
 		survey_silence(doc, "clvmd's monitor");
-	DOC_EACH_MEMBER(probed, doc_get(probes, "vgs")) {
+	EACH_OF(probed, probes, vg) {
 		/* It may have been removed since the monitor's last tick. */
-		if (!doc_flag(probed, "is_used") && !vg_lockspace_instance(DOC_KEY(probed)))
+		if (!probed->is_used && !vg_lockspace_instance(probed->name))
 			continue;
-		if (!vg_add(doc, DOC_KEY(probed), probed, is_recent))
+		if (!vg_add(doc, probed, is_recent))
 			doc_set(doc, "lists_all_vgs", json_false());
 	}
 	scrubs_add(doc);

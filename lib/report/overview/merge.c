@@ -234,7 +234,7 @@ struct eviction_verdict overview_eviction(const json_t *answers, const json_t *p
 {
 	struct eviction_verdict verdict;
 	struct forecast forecast;
-	struct node_report probed;
+	struct probes probed;
 	uint64_t asker = 0;
 	MERGE_AUTO merge;
 

@@ -90,12 +90,17 @@ static struct strings strings_decode(struct dm_pool *mem, const json_t *array)
 
 /* ---- VGs ---- */
 
+static enum reach reach_decode(const json_t *pv)
+{
+	return word_number(doc_text(pv, "reach"), reach_words, REACH_END) % REACH_END;
+}
+
 static struct reported_pv pv_decode(struct dm_pool *, const char *uuid, const json_t *doc)
 {
 	return (struct reported_pv){
 		.doc = doc, .uuid = uuid, .ids = doc_text(doc, "ids"),
 		.device = text_or_null(doc, "device"), .domain = text_or_null(doc, "domain"),
-		.reach = word_number(doc_text(doc, "reach"), reach_words, REACH_END) % REACH_END,
+		.reach = reach_decode(doc),
 		.is_late = doc_is(doc, "reach", "unknown"), .is_offline = doc_flag(doc, "offline"),
 		.is_marked_missing = doc_flag(doc, "marked_missing"),
 		.has_two_domains = doc_flag(doc, "two_domains"),
@@ -327,12 +332,49 @@ struct node_answer node_answer_decode(struct dm_pool *mem, const json_t *doc)
 	return answer;
 }
 
-struct node_report probes_decode(struct dm_pool *mem, const json_t *probes)
+struct node_report report_storage_decode(struct dm_pool *mem, const json_t *doc)
 {
 	struct node_report report = {};
 
-	DECODE_OBJECT(mem, &report, vg, doc_get(probes, "vgs"), vg_decode);
+	DECODE_OBJECT(mem, &report, vg, doc_get(doc, "vgs"), vg_decode);
+	DECODE_OBJECT(mem, &report.snapshots, lv, doc_get(doc, "snapshots"), lv_decode);
 	return report;
+}
+
+static struct probed_pv probed_pv_decode(struct dm_pool *, const char *uuid, const json_t *doc)
+{
+	return (struct probed_pv){ uuid, doc_number(doc, "dev"), reach_decode(doc), "" };
+}
+
+static struct probed_vg probed_vg_decode(struct dm_pool *mem, const char *name, const json_t *doc)
+{
+	struct probed_vg vg = {
+		.name = name, .uuid = doc_text(doc, "uuid"), .is_used = doc_flag(doc, "is_used"),
+		.is_read = doc_flag(doc, "is_read"), .is_stuck = doc_flag(doc, "is_stuck"),
+		.lacks_metadata = doc_flag(doc, "lacks_metadata"),
+		.unsynced_stop = doc_number(doc, "unsynced_stop"),
+	};
+
+	DECODE_OBJECT(mem, &vg, pv, doc_get(doc, "pvs"), probed_pv_decode);
+	return vg;
+}
+
+struct probes probes_decode(struct dm_pool *mem, const json_t *doc)
+{
+	struct probes probes = {};
+
+	DECODE_OBJECT(mem, &probes, vg, doc_get(doc, "vgs"), probed_vg_decode);
+	return probes;
+}
+
+struct channel_state channel_state_decode(const json_t *doc)
+{
+	return (struct channel_state){
+		.target = doc_text(doc, "target"), .error = text_or_null(doc, "error"),
+		.ticket = doc_number(doc, "ticket"), .is_ready = doc_flag(doc, "is_ready"),
+		.is_sender = doc_flag(doc, "is_sender"), .is_failing = doc_flag(doc, "is_failing"),
+		.ledger = doc_get(doc, "ledger"),
+	};
 }
 
 const struct reported_vg *report_vg(const struct node_report *report, const char *uuid)
@@ -352,6 +394,14 @@ const struct reported_peer *report_peer(const struct node_report *report, uint64
 	EACH_OF(peer, report, peer)
 		if (peer->id == id)
 			return peer;
+	return NULL;
+}
+
+const struct probed_pv *probed_pv(const struct probed_vg *vg, const char *uuid)
+{
+	EACH_OF(pv, vg, pv)
+		if (!strcmp(pv->uuid, uuid))
+			return pv;
 	return NULL;
 }
 

@@ -198,12 +198,44 @@ struct node_answer {
 };
 
 struct node_answer node_answer_decode(struct dm_pool *mem, const json_t *doc);
-/* Decodes the monitor's probes (inventory.h) as a report that has only VGs, with their PVs. */
-struct node_report probes_decode(struct dm_pool *mem, const json_t *probes);
+/* Is for the node that is writing @doc, and takes only its VGs and snapshots. */
+struct node_report report_storage_decode(struct dm_pool *mem, const json_t *doc);
+
+/* What a node's monitor has last found out about its VGs (inventory.h). */
+struct probes {
+	size_t vg_count;
+	struct probed_vg {
+		const char *name, *uuid;
+		bool is_used, is_read, is_stuck, lacks_metadata;
+		uint64_t unsynced_stop;
+		uint64_t stamp, metadata_percent;	/* the reader of its inventory sets these */
+		size_t pv_count;
+		struct probed_pv {
+			const char *uuid;
+			dev_t dev;
+			enum reach reach;
+			const char *path;	/* the reader of its label sets this */
+		} *pv;
+	} *vg;
+};
+
+struct probes probes_decode(struct dm_pool *mem, const json_t *doc);
+
+/* What cmirror-notify.service publishes about a channel. */
+struct channel_state {
+	const char *target;
+	const char *error;	/* of its last attempt, or NULL */
+	uint64_t ticket;
+	bool is_ready, is_sender, is_failing;
+	json_t *ledger;
+};
+
+struct channel_state channel_state_decode(const json_t *doc);
 
 /* These return NULL if there is none. @report and @vg may be NULL. */
 const struct reported_vg *report_vg(const struct node_report *report, const char *uuid);
 const struct reported_peer *report_peer(const struct node_report *report, uint64_t id);
 const struct reported_pv *vg_pv(const struct reported_vg *vg, const char *uuid);
+const struct probed_pv *probed_pv(const struct probed_vg *vg, const char *uuid);
 
 #endif
