@@ -78,21 +78,22 @@ static bool doctor_agrees(const json_t *view, enum finding_id id)
 static bool mail_agrees(const json_t *answers, const json_t *view, enum severity severity)
 {
 	const struct notify_conf conf = { .mail = "ops@example.com" };
-	json_auto_t *changes = NULL;
+	struct changes changes = {};
 	struct notifier notifier;
 	TEXT_AUTO *mail = NULL;
 
 	notifier_init(&notifier, "mail", NULL, 0);
 	notifier.delay_ms = 30000;
 	for (uint64_t day = 1; day <= 2; day++) {
-		json_decref(changes);
-		changes = notifier_round(&notifier, &(struct notify_round){ answers, view,
-					 day * DAY_MS, day * DAY_MS / 1000 });
+		changes_drop(&changes, changes.change_count);
+		changes = notifier_round(&notifier, answers, view, day * DAY_MS,
+					 day * DAY_MS / 1000);
 	}
 	notifier_free(&notifier);
 	if (severity == SEVERITY_OK)
-		return !json_array_size(changes);
-	mail = message_mail(&conf, changes, view);
+		return !changes.change_count;
+	mail = changes.change_count ? message_mail(&conf, &changes, view) : NULL;
+	changes_drop(&changes, changes.change_count);
 	(void)snprintf(printed, sizeof(printed), "%s: n1: " TEXT,
 		       severity_label(severity_word(severity)));
 	return mail && strstr(mail, printed) && strstr(mail, ADVICE);

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "test/lib/tap.h"
-#include "tools/notify/notifier.h"
+#include "tools/notify/message.h"
 
 #define NODES	3U
 #define ROUND_S	15U
@@ -25,7 +25,7 @@ static unsigned int sent_count;
 
 static void service_start(struct node *node)
 {
-	json_auto_t *stored = json_incref(node->notifier.ledger);
+	json_auto_t *stored = json_incref(doc_get(node->published, "ledger"));
 
 	notifier_free(&node->notifier);
 	notifier_init(&node->notifier, "mail", stored, now_s * 1000);
@@ -90,19 +90,20 @@ static void observe(const struct node *self, json_t *answers, json_t *view)
 		doc_set(view, "problems", doc_sorted(problems));
 }
 
-static void deliver(struct node *node, const json_t *changes, uint64_t time_s)
+static void deliver(struct node *node, const struct changes *changes, uint64_t time_s)
 {
-	node->attempts += json_array_size(changes) > 0;
-	if (node->fails && json_array_size(changes)) {
+	node->attempts += changes->change_count > 0;
+	if (node->fails && changes->change_count) {
 		notifier_failed(&node->notifier, now_s * 1000);
 		return;
 	}
-	DOC_EACH(change, changes) {
+	EACH_OF(change, changes, change) {
+		json_auto_t *names = doc_sorted(change->names);
 		size_t used = strlen(sent);
 
 		(void)snprintf(sent + used, sizeof(sent) - used, "%s%d %s %s", used ? "; " : "",
-			       (int)(node - nodes) + 1, doc_text(change, "event"),
-			       doc_list(doc_get(change, "names"), 8).text);
+			       (int)(node - nodes) + 1, change_event_word(change->event),
+			       doc_list(names, 8).text);
 		sent_count++;
 		notifier_delivered(&node->notifier, change, time_s);
 	}
@@ -113,15 +114,16 @@ static void round_run(void)
 {
 	now_s += ROUND_S;
 	for (struct node *node = nodes; node < nodes + NODES; node++) {
-		json_auto_t *answers = json_array(), *view = json_object(), *changes = NULL;
-		struct notify_round round = { answers, view, now_s * 1000,
-					      now_s + 1000000000 + (uint64_t)node->skew_s };
+		json_auto_t *answers = json_array(), *view = json_object();
+		uint64_t time_s = now_s + 1000000000 + (uint64_t)node->skew_s;
+		struct changes changes;
 
 		if (node->is_off || node->is_stopped)
 			continue;
 		observe(node, answers, view);
-		changes = notifier_round(&node->notifier, &round);
-		deliver(node, changes, round.time_s);
+		changes = notifier_round(&node->notifier, answers, view, now_s * 1000, time_s);
+		deliver(node, &changes, time_s);
+		changes_drop(&changes, changes.change_count);
 	}
 	for (struct node *node = nodes; node < nodes + NODES; node++) {
 		json_decref(node->published);
@@ -144,7 +146,8 @@ static void cluster_new(void)
 	problems = json_object();
 	for (struct node *node = nodes; node < nodes + NODES; node++) {
 		notifier_free(&node->notifier);
-		*node = (struct node){ .published = node->published };
+		json_decref(node->published);
+		*node = (struct node){};
 		service_start(node);
 	}
 	(void)pass(60);
@@ -319,7 +322,24 @@ static void test_clocks(void)
 	(void)pass(60);
 	now_s += LEDGER_RETENTION_S;
 	(void)pass(60);
-	IS_U64(json_object_size(nodes[1].notifier.ledger), 0, "the ledger forgets after a week");
+	IS_U64(json_object_size(doc_get(nodes[1].published, "ledger")), 0,
+	       "the ledger forgets after a week");
+}
+
+/* Nodes of every release must make the same keys and entries, or they repeat each other. */
+static void test_formats(void)
+{
+	static const char stored[] = "{\"daemon-down critical node a clvmdisnotrunning\":{\"time\":"
+		"1000,\"kind\":\"daemon-down\",\"severity\":\"critical\",\"subject\":\"node\","
+		"\"text\":\"a: clvmd is not running; so\",\"name\":\"a\"}}";
+	json_auto_t *ledger = json_loads(stored, 0, NULL);
+
+	cluster_new();
+	begin("daemon-down", "critical", "a");
+	doc_set_text(doc_get(problems, "a"), "text", "a: clvmd is not running; so");
+	nodes[0].skew_s = 1000 - 1000000045 - (int64_t)now_s;
+	(void)pass(45);
+	OK(json_equal(doc_get(nodes[0].published, "ledger"), ledger), "the ledger of 0.4.0");
 }
 
 static unsigned int random_below(uint64_t *seed, unsigned int limit)
@@ -382,6 +402,7 @@ int main(void)
 	test_failures();
 	test_flapping();
 	test_clocks();
+	test_formats();
 	while (seed < 50 && heals(seed))
 		seed++;
 	IS_U64(seed, 50, "after random faults, the last message is true");

@@ -55,10 +55,12 @@ static void test_conf(void)
 static int deliver(const struct notify_conf *conf, enum channel_id id, struct cm_errmsg *err)
 {
 	json_auto_t *view = json_pack("{ss ss}", "node", "n1", "health", "critical");
-	json_auto_t *changes = json_pack("[{ss ss ss ss}]", "event", "begin", "severity",
-					 "critical", "kind", "scrub", "text", TEXT);
+	struct change change = {
+		.event = EVENT_BEGIN,
+		.what = { .kind = "scrub", .text = TEXT, .severity = SEVERITY_CRITICAL },
+	};
 	struct delivery delivery;
-	int r = delivery_start(&delivery, conf, id, changes, view, err);
+	int r = delivery_start(&delivery, conf, id, &(struct changes){ 1, &change }, view, err);
 
 	while (r > 0 || r == -EINPROGRESS) {
 		(void)poll(NULL, 0, 10);

@@ -8,20 +8,19 @@
 #include "lib/daemon/paths.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/notify/delivery.h"
-#include "tools/notify/message.h"
 #include "tools/notify/monitor.h"
 
 #define POLL_MS 20
 
 static bool test_send(const struct notify_conf *conf, enum channel_id id, const json_t *view)
 {
-	json_auto_t *changes = json_array();
+	struct change test = { .event = EVENT_TEST,
+			       .what = { .kind = "test", .text = "this is a test message" } };
 	struct delivery delivery;
 	struct cm_errmsg err;
 	int r;
 
-	doc_append(changes, message_test_change());
-	r = delivery_start(&delivery, conf, id, changes, view, &err);
+	r = delivery_start(&delivery, conf, id, &(struct changes){ 1, &test }, view, &err);
 	while (r > 0 || r == -EINPROGRESS) {
 		(void)poll(NULL, 0, POLL_MS);
 		r = delivery_poll(&delivery, &err);
@@ -68,13 +67,13 @@ int verb_notify_monitor(const struct call *call, struct cm_errmsg *err)
 	return notify_monitor(err);
 }
 
-static const char *role_of(const json_t *notify, const json_t *state)
+static const char *role_of(const json_t *notify, const struct channel_state *state)
 {
 	if (!doc_flag(notify, "is_running"))
 		return "stopped";
-	if (doc_flag(state, "is_failing"))
+	if (state->is_failing)
 		return "failing";
-	return doc_flag(state, "is_sender") ? "sender" : "standby";
+	return state->is_sender ? "sender" : "standby";
 }
 
 static void node_print(const json_t *answer, json_t *announced)
@@ -85,16 +84,17 @@ static void node_print(const json_t *answer, json_t *announced)
 	if (!json_object_size(channels))
 		printf("%-12s %-8s %s\n", doc_text(answer, "name"), "-",
 		       doc_get(answer, "report") ? "off" : "unknown");
-	DOC_EACH_MEMBER(state, channels) {
-		json_t *ledger = doc_get(state, "ledger");
+	DOC_EACH_MEMBER(channel, channels) {
+		struct channel_state state = channel_state_decode(channel);
+		const char *role = role_of(notify, &state);
 
-		printf("%-12s %-8s %-8s %s\n", doc_text(answer, "name"), DOC_KEY(state),
-		       role_of(notify, state), doc_text(state, "target"));
-		if (doc_get(state, "error"))
-			printf("  Its last attempt failed: %s\n", doc_text(state, "error"));
-		DOC_EACH_MEMBER(entry, ledger)
-			if (!strcmp(role_of(notify, state), "sender"))
-				doc_set_add(announced, doc_text(entry, "text"));
+		printf("%-12s %-8s %-8s %s\n", doc_text(answer, "name"), DOC_KEY(channel), role,
+		       state.target);
+		if (state.error)
+			printf("  Its last attempt failed: %s\n", state.error);
+		DOC_EACH_MEMBER(entry, state.ledger)
+			if (!strcmp(role, "sender"))
+				doc_set_add(announced, ledger_entry_decode(entry).open.text);
 	}
 }
 

@@ -66,12 +66,13 @@ static int mail_start(struct delivery *delivery, const struct notify_conf *conf,
 }
 
 int delivery_start(struct delivery *delivery, const struct notify_conf *conf,
-		   enum channel_id channel, const json_t *changes, const json_t *view,
+		   enum channel_id channel, const struct changes *changes, const json_t *view,
 		   struct cm_errmsg *err)
 {
-	const json_t *first = json_array_get(changes, 0);
-	const char *argv[] = { conf->program, doc_text(first, "event"), doc_text(first, "severity"),
-			       doc_text(first, "kind"), doc_text(first, "text"), NULL };
+	const struct change *first = changes->change;
+	const char *argv[] = { conf->program, change_event_word(first->event),
+			       severity_word(first->what.severity), first->what.kind,
+			       first->what.text, NULL };
 	bool is_mail = channel == CHANNEL_MAIL;
 	char *text = is_mail ? message_mail(conf, changes, view) : message_json(first, view);
 	int r = is_mail ? mail_start(delivery, conf, text, err) : spawn(delivery, argv, text, err);
@@ -80,7 +81,7 @@ int delivery_start(struct delivery *delivery, const struct notify_conf *conf,
 	delivery->end_ms = cm_clock_ms() + 1000ULL * conf->timeout_s;
 	if (r)
 		return r;
-	return is_mail ? (int)json_array_size(changes) : 1;
+	return is_mail ? (int)changes->change_count : 1;
 }
 
 int delivery_poll(struct delivery *delivery, struct cm_errmsg *err)

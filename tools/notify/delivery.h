@@ -9,7 +9,7 @@
 #include <sys/types.h>
 
 #include "lib/daemon/notify_conf.h"
-#include "lib/report/overview/doc.h"
+#include "tools/notify/notifier.h"
 
 enum channel_id { CHANNEL_MAIL, CHANNEL_PROGRAM, CHANNEL_END };
 
@@ -29,7 +29,7 @@ const char *channel_target(const struct notify_conf *conf, enum channel_id chann
  * Returns the number of changes taken, or a negative errno with @err.
  */
 int delivery_start(struct delivery *delivery, const struct notify_conf *conf,
-		   enum channel_id channel, const json_t *changes, const json_t *view,
+		   enum channel_id channel, const struct changes *changes, const json_t *view,
 		   struct cm_errmsg *err) CM_MUST_CHECK;
 /*
  * Returns -EINPROGRESS, or the end: 0, or -EIO or -ETIMEDOUT with @err. After -ETIMEDOUT, the

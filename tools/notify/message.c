@@ -12,11 +12,18 @@
 #define NAMES_SHOWN		8
 #define PROBLEMS_SHOWN		20
 
-json_t *message_test_change(void)
+const char *change_event_word(enum change_event event)
 {
-	return json_pack("{ss ss ss sn s[] ss sn sb}", "event", "test", "kind", "test",
-			 "severity", "ok", "subject", "names", "text", "this is a test message",
-			 "advice", "is_present", false);
+	return (const char *[]){ "begin", "end", "test" }[event];
+}
+
+static json_t *names_of(const struct change *change)
+{
+	json_t *names = json_array();
+
+	DOC_EACH_MEMBER(name, change->names)
+		doc_append(names, json_incref(name));
+	return names;
 }
 
 /* A text may come from another node. It must not end its line or start a header. */
@@ -35,32 +42,35 @@ static void line_put(FILE *out, const char *label, const char *text)
 	fputc('\n', out);
 }
 
-static void headline_put(FILE *out, const json_t *change, size_t max)
+static void headline_put(FILE *out, const struct change *change, size_t max)
 {
-	const char *word = doc_text(change, doc_is(change, "event", "test") ? "event" : "severity");
+	const char *word = change->event == EVENT_TEST ? "test" :
+							 severity_word(change->what.severity);
 
-	if (doc_is(change, "event", "end")) {
+	if (change->event == EVENT_END) {
+		json_auto_t *names = names_of(change);
+
 		fputs("ENDED: ", out);
-		text_put(out, doc_text(change, "kind"), 32);
+		text_put(out, change->what.kind, 32);
 		fputs(" of ", out);
-		text_put(out, doc_list(doc_get(change, "names"), NAMES_SHOWN).text, max);
+		text_put(out, doc_list(names, NAMES_SHOWN).text, max);
 		return;
 	}
-	for (size_t i = 0; islower((unsigned char)word[i]) && i < 16; i++)
-		fputc(toupper((unsigned char)word[i]), out);
+	for (; *word; word++)
+		fputc(toupper((unsigned char)*word), out);
 	fputs(": ", out);
-	text_put(out, doc_text(change, "text"), max);
+	text_put(out, change->what.text, max);
 }
 
-static const json_t *most_urgent(const json_t *changes)
+static const struct change *most_urgent(const struct changes *changes)
 {
-	DOC_EACH(change, changes)
-		if (doc_is(change, "event", "begin") && doc_is(change, "severity", "critical"))
+	EACH_OF(change, changes, change)
+		if (change->event == EVENT_BEGIN && change->what.severity == SEVERITY_CRITICAL)
 			return change;
-	return json_array_get(changes, 0);
+	return changes->change;
 }
 
-static void headers_put(FILE *out, const struct notify_conf *conf, const json_t *changes,
+static void headers_put(FILE *out, const struct notify_conf *conf, const struct changes *changes,
 			const json_t *view)
 {
 	const char *separator = "To: ";
@@ -79,21 +89,21 @@ static void headers_put(FILE *out, const struct notify_conf *conf, const json_t 
 	text_put(out, doc_text(view, "node"), 64);
 	fputs(": ", out);
 	headline_put(out, most_urgent(changes), SUBJECT_TEXT_MAX);
-	if (json_array_size(changes) > 1)
-		fprintf(out, " (and %zu more)", json_array_size(changes) - 1);
+	if (changes->change_count > 1)
+		fprintf(out, " (and %zu more)", changes->change_count - 1);
 	fputs("\nAuto-Submitted: auto-generated\n\n", out);
 }
 
-static void change_put(FILE *out, const json_t *change)
+static void change_put(FILE *out, const struct change *change)
 {
 	headline_put(out, change, BODY_TEXT_MAX);
 	fputc('\n', out);
-	if (doc_is(change, "event", "end"))
-		line_put(out, "  It was: ", doc_text(change, "text"));
-	else if (doc_is(change, "event", "begin") && !doc_flag(change, "is_present"))
+	if (change->event == EVENT_END)
+		line_put(out, "  It was: ", change->what.text);
+	else if (change->event == EVENT_BEGIN && !change->is_present)
 		fputs("  This is not present at the moment.\n", out);
-	if (doc_get(change, "advice"))
-		line_put(out, "  Advice: ", doc_text(change, "advice"));
+	if (change->what.advice)
+		line_put(out, "  Advice: ", change->what.advice);
 	fputc('\n', out);
 }
 
@@ -114,7 +124,8 @@ static void view_put(FILE *out, const json_t *view)
 	fputs("\nFor the details, run cmirrorctl cluster on any node.\n", out);
 }
 
-char *message_mail(const struct notify_conf *conf, const json_t *changes, const json_t *view)
+char *message_mail(const struct notify_conf *conf, const struct changes *changes,
+		   const json_t *view)
 {
 	char *text = NULL;
 	size_t bytes;
@@ -123,7 +134,7 @@ char *message_mail(const struct notify_conf *conf, const json_t *changes, const 
 	if (!out)
 		return NULL;
 	headers_put(out, conf, changes, view);
-	DOC_EACH(change, changes)
+	EACH_OF(change, changes, change)
 		change_put(out, change);
 	view_put(out, view);
 	if (!fclose(out))
@@ -132,14 +143,16 @@ char *message_mail(const struct notify_conf *conf, const json_t *changes, const 
 	return NULL;
 }
 
-char *message_json(const json_t *change, const json_t *view)
+char *message_json(const struct change *change, const json_t *view)
 {
-	json_auto_t *input = json_object();
+	const struct wording *what = &change->what;
+	json_auto_t *input = json_pack("{si ss ss ss ss? so ss ss? sb}", "format", 1,
+		"event", change_event_word(change->event),
+		"severity", severity_word(what->severity), "kind", what->kind,
+		"subject", what->subject, "names", names_of(change), "text", what->text,
+		"advice", what->advice, "is_present", change->is_present);
 	char *json, *line = NULL;
 
-	doc_set_number(input, "format", 1);
-	doc_copy(input, change, "event", "severity", "kind", "subject", "names", "text", "advice",
-		 "is_present", NULL);
 	doc_copy(input, view, "time", "node", "health", NULL);
 	json = json_dumps(input, DOC_DUMP_FLAGS);
 	if (!json || asprintf(&line, "%s\n", json) < 0)

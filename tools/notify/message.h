@@ -4,16 +4,17 @@
 #define CM_TOOLS_NOTIFY_MESSAGE_H
 
 #include "lib/daemon/notify_conf.h"
-#include "lib/report/overview/doc.h"
+#include "tools/notify/notifier.h"
 
-/* A new change with the event "test". */
-json_t *message_test_change(void);
+/* "begin", "end" or "test". */
+const char *change_event_word(enum change_event event);
 
 /*
  * These return a text to free(), or NULL without memory. The mail has its headers, and is ASCII in
  * lines of limited length, whatever the names and texts hold.
  */
-char *message_mail(const struct notify_conf *conf, const json_t *changes, const json_t *view);
-char *message_json(const json_t *change, const json_t *view);
+char *message_mail(const struct notify_conf *conf, const struct changes *changes,
+		   const json_t *view);
+char *message_json(const struct change *change, const json_t *view);
 
 #endif

@@ -16,7 +16,7 @@
 #include "lib/daemon/pidfile.h"
 #include "lib/report/overview/overview.h"
 #include "tools/notify/delivery.h"
-#include "tools/notify/notifier.h"
+#include "tools/notify/message.h"
 
 #define PIDFILE		CM_PID_DIR "/cmirror-notify.pid"
 #define LEDGERS_PATH	CM_STATE_DIR "/notified"
@@ -31,7 +31,7 @@
 struct channel {
 	struct notifier notifier;
 	struct delivery delivery;
-	json_t *queue;		/* the changes of this attempt that are not settled */
+	struct changes queue;	/* the changes of this attempt that are not settled */
 	size_t in_flight;	/* the first of them */
 	bool has_failed;	/* in this attempt */
 	struct cm_errmsg error;	/* of the last attempt, or "" */
@@ -71,10 +71,12 @@ static void ledgers_store(struct monitor *monitor)
 	json_auto_t *ledgers = json_object();
 	uint64_t time_s = (uint64_t)time(NULL);
 
-	for (enum channel_id id = 0; id < CHANNEL_END; id++)
-		if (json_object_size(monitor->channel[id].notifier.ledger))
-			doc_set(ledgers, channel_names[id],
-				json_deep_copy(monitor->channel[id].notifier.ledger));
+	for (enum channel_id id = 0; id < CHANNEL_END; id++) {
+		json_auto_t *ledger = notifier_ledger(&monitor->channel[id].notifier);
+
+		if (json_object_size(ledger))
+			doc_set(ledgers, channel_names[id], json_incref(ledger));
+	}
 	if (json_equal(ledgers, doc_child(monitor->stored, "ledgers")) &&
 	    (!json_object_size(ledgers) || time_s < doc_number(monitor->stored, "time") + RESAVE_S))
 		return;
@@ -123,14 +125,14 @@ static void publish(struct monitor *monitor, uint64_t until_ms)
 static void delivery_settle(struct channel *channel, int r, const struct cm_errmsg *err)
 {
 	for (; channel->in_flight; channel->in_flight--) {
-		const json_t *change = json_array_get(channel->queue, 0);
+		const struct change *change = channel->queue.change;
 
 		if (!r) {
 			notifier_delivered(&channel->notifier, change, (uint64_t)time(NULL));
 			fprintf(stderr, "%s: %s: %s\n", channel->notifier.channel,
-				doc_text(change, "event"), doc_text(change, "text"));
+				change_event_word(change->event), change->what.text);
 		}
-		(void)json_array_remove(channel->queue, 0);
+		changes_drop(&channel->queue, 1);
 	}
 	if (r) {
 		fprintf(stderr, "%s: not delivered: %s\n", channel->notifier.channel, err->text);
@@ -138,8 +140,8 @@ static void delivery_settle(struct channel *channel, int r, const struct cm_errm
 		channel->has_failed = true;
 	}
 	if (r && r != -EIO)
-		(void)json_array_clear(channel->queue);
-	if (json_array_size(channel->queue))
+		changes_drop(&channel->queue, channel->queue.change_count);
+	if (channel->queue.change_count)
 		return;
 	if (channel->has_failed)
 		notifier_failed(&channel->notifier, cm_clock_ms());
@@ -161,9 +163,9 @@ static void channel_advance(struct monitor *monitor, enum channel_id id)
 		delivery_settle(channel, r, &err);
 		monitor->has_news = true;
 	}
-	if (!json_array_size(channel->queue) || monitor->stop_ms)
+	if (!channel->queue.change_count || monitor->stop_ms)
 		return;
-	r = delivery_start(&channel->delivery, &monitor->conf, id, channel->queue, monitor->view,
+	r = delivery_start(&channel->delivery, &monitor->conf, id, &channel->queue, monitor->view,
 			   &err);
 	channel->in_flight = (size_t)MAX(r, 0);
 	if (r < 0)
@@ -186,7 +188,7 @@ static uint64_t round_wait_ms(const struct notify_conf *conf)
 
 static void round_run(struct monitor *monitor)
 {
-	struct notify_round round = { .time_s = (uint64_t)time(NULL), .now_ms = cm_clock_ms() };
+	uint64_t time_s = (uint64_t)time(NULL), now_ms = cm_clock_ms();
 	json_auto_t *answers = NULL;
 	struct cm_errmsg ignored;
 
@@ -194,16 +196,19 @@ static void round_run(struct monitor *monitor)
 	    overview_ask(CLVMD_SOCKET, 0, &answers, &ignored))
 		return;
 	json_decref(monitor->view);
-	round.view = monitor->view = overview_merge(answers, round.time_s);
-	round.answers = answers;
+	monitor->view = overview_merge(answers, time_s);
 	for (enum channel_id id = 0; id < CHANNEL_END; id++) {
 		struct channel *channel = &monitor->channel[id];
-		json_auto_t *changes = NULL;
+		struct changes changes;
 
-		if (*channel_target(&monitor->conf, id))
-			changes = notifier_round(&channel->notifier, &round);
-		if (changes && !json_array_size(channel->queue))
-			(void)json_array_extend(channel->queue, changes);
+		if (!*channel_target(&monitor->conf, id))
+			continue;
+		changes = notifier_round(&channel->notifier, answers, monitor->view, now_ms,
+					 time_s);
+		if (channel->queue.change_count)
+			changes_drop(&changes, changes.change_count);
+		else
+			channel->queue = changes;
 	}
 }
 
@@ -267,12 +272,10 @@ int notify_monitor(struct cm_errmsg *err)
 	if (r)
 		return r;
 	monitor.stored = ledgers_load();
-	for (enum channel_id id = 0; id < CHANNEL_END; id++) {
+	for (enum channel_id id = 0; id < CHANNEL_END; id++)
 		notifier_init(&monitor.channel[id].notifier, channel_names[id],
 			      doc_get(doc_get(monitor.stored, "ledgers"), channel_names[id]),
 			      cm_clock_ms());
-		monitor.channel[id].queue = json_array();
-	}
 	monitor_run(&monitor);
 	pidfile_unlock(PIDFILE, pid_fd);
 	return 0;

@@ -2,8 +2,8 @@
 #include "tools/notify/notifier.h"
 
 #include <ctype.h>
-#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -19,352 +19,419 @@
 #define FLAPS		5U
 #define HOLD_SHIFT_MAX	7U
 #define RETRY_SHIFT_MAX	5U
+#define FINDINGS_USUAL	256U
+#define KEY_BYTES	512
 
-struct key {
-	char text[512];
+/* It holds a reference to the documents of both wordings. */
+struct tracked_finding {
+	struct dm_list list;
+	char key[KEY_BYTES];
+	struct ledger_entry entry;	/* zero if no node has delivered it */
+	struct sighting {
+		struct wording problem;
+		const char *name;
+		uint64_t since_ms, last_ms;	/* 0 = absent, and forgotten */
+		uint64_t due_after_s;		/* the time of the entry when it became due */
+		unsigned int appearances;
+		bool is_due;
+	} seen;
+	bool is_absent;
+	uint64_t absent_ms;		/* in complete views */
 };
 
-void notifier_init(struct notifier *notifier, const char *channel, const json_t *ledger,
-		   uint64_t now_ms)
+struct notify_peer {
+	uint64_t id, ticket, seen_ms, until_ms;
+};
+
+#define EACH_TRACKED(item, notifier) \
+	for (struct dm_list *item##_at = (notifier)->findings.n, *item##_next; \
+	     item##_next = item##_at->n, item##_at != &(notifier)->findings; \
+	     item##_at = item##_next) \
+		for (auto (item) = dm_list_item(item##_at, struct tracked_finding); (item); \
+		     (item) = NULL)
+
+/* Returns a new last element of a counted array on the heap. */
+#define GROW(owner, array) \
+	({ \
+		(owner)->array = reallocarray((owner)->array, (owner)->array##_count + 1, \
+					      sizeof(*(owner)->array)); \
+		CM_ASSERT((owner)->array); \
+		&(owner)->array[(owner)->array##_count++]; \
+	})
+
+static struct tracked_finding *finding_get(struct notifier *notifier, const char *key)
 {
-	*notifier = (struct notifier){
-		.channel = channel, .round_ms = now_ms, .reported_ms = now_ms,
-		.ledger = json_is_object(ledger) ? json_deep_copy(ledger) : json_object(),
-		.sightings = json_object(), .absences = json_object(), .peers = json_object(),
-	};
+	struct tracked_finding *finding;
+	char text[KEY_BYTES];
+	bool is_added;
+
+	(void)snprintf(text, sizeof(text), "%s", key);
+	finding = dm_hash_lookup(notifier->finding_by_key, text);
+	if (finding)
+		return finding;
+	finding = calloc(1, sizeof(*finding));
+	is_added = finding && dm_hash_insert(notifier->finding_by_key, text, finding);
+	CM_ASSERT(is_added);
+	memcpy(finding->key, text, sizeof(text));
+	dm_list_add(&notifier->findings, &finding->list);
+	return finding;
 }
 
-void notifier_free(struct notifier *notifier)
+static void finding_forget(struct notifier *notifier, struct tracked_finding *finding)
 {
-	json_decref(notifier->ledger);
-	json_decref(notifier->sightings);
-	json_decref(notifier->absences);
-	json_decref(notifier->peers);
-	*notifier = (struct notifier){ .channel = NULL };
+	dm_hash_remove(notifier->finding_by_key, finding->key);
+	dm_list_del(&finding->list);
+	json_decref(finding->entry.open.doc);
+	json_decref(finding->seen.problem.doc);
+	free(finding);
+}
+
+static void wording_hold(struct wording *held, const struct wording *wording)
+{
+	json_incref(wording->doc);
+	json_decref(held->doc);
+	*held = *wording;
 }
 
 /* ---- the ledger ---- */
 
-static const json_t *state_of(const struct notifier *notifier, const json_t *answer)
+static bool is_open(const struct ledger_entry *entry)
 {
-	return doc_get(doc_get(doc_get(doc_get(answer, "report"), "notify"), "channels"),
-		       notifier->channel);
+	return entry->open.kind;
 }
 
-/* Only an open entry has a kind. */
-static bool is_open(const json_t *entry)
+static uint64_t entry_rank(const struct ledger_entry *entry)
 {
-	return doc_get(entry, "kind");
+	return 2 * entry->time_s + is_open(entry);
 }
 
-static uint64_t entry_rank(const json_t *entry)
+static void entry_set(struct tracked_finding *finding, struct ledger_entry entry)
 {
-	return 2 * doc_number(entry, "time") + is_open(entry);
+	wording_hold(&finding->entry.open, &entry.open);
+	finding->entry = entry;
 }
 
-static void ledgers_merge(struct notifier *notifier, const struct notify_round *round)
+static void ledger_merge(struct notifier *notifier, json_t *ledger)
 {
-	const char *key;
-	json_t *own;
-	void *next;
+	DOC_EACH_MEMBER(doc, ledger) {
+		struct tracked_finding *own = finding_get(notifier, DOC_KEY(doc));
+		struct ledger_entry entry = ledger_entry_decode(doc);
 
-	DOC_EACH(answer, round->answers) {
-		json_t *ledger = doc_get(state_of(notifier, answer), "ledger");
-
-		DOC_EACH_MEMBER(entry, ledger)
-			if (entry_rank(entry) >
-			    entry_rank(doc_get(notifier->ledger, DOC_KEY(entry))))
-				doc_set(notifier->ledger, DOC_KEY(entry), json_deep_copy(entry));
+		if (entry_rank(&entry) > entry_rank(&own->entry))
+			entry_set(own, entry);
 	}
-	json_object_foreach_safe(notifier->ledger, next, key, own)
-		if (!is_open(own) && doc_number(own, "time") + LEDGER_RETENTION_S < round->time_s)
-			(void)json_object_del(notifier->ledger, key);
 }
 
-void notifier_delivered(struct notifier *notifier, const json_t *change, uint64_t time_s)
+json_t *notifier_ledger(const struct notifier *notifier)
 {
-	json_t *keys = doc_get(change, "keys");
+	json_t *ledger = json_object();
 
-	DOC_EACH_MEMBER(name, keys) {
-		const json_t *last = doc_get(notifier->ledger, DOC_KEY(name));
-		uint64_t last_s = doc_number(last, "time"), relapses = doc_number(last, "relapses");
-		json_t *entry = json_object();
+	EACH_TRACKED(finding, notifier)
+		if (finding->entry.open.doc)
+			doc_set(ledger, finding->key, json_incref(finding->entry.open.doc));
+	return ledger;
+}
 
+void notifier_delivered(struct notifier *notifier, const struct change *change, uint64_t time_s)
+{
+	DOC_EACH_MEMBER(name, change->names) {
+		struct tracked_finding *finding = finding_get(notifier, DOC_KEY(name));
+		uint64_t last_s = finding->entry.time_s;
 		/* The time orders the entries of a finding, so no clock may turn it back. */
-		doc_set_number(entry, "time", MAX(time_s, last_s + 1));
-		if (doc_is(change, "event", "begin")) {
-			doc_copy(entry, change, "kind", "severity", "subject", "text", NULL);
-			doc_set(entry, "name", json_incref(name));
-			if (last && time_s < last_s + RELAPSE_DELAYS * notifier->delay_ms / 1000)
-				relapses++;
+		struct ledger_entry entry = { .time_s = MAX(time_s, last_s + 1),
+					      .relapses = finding->entry.relapses };
+		json_auto_t *doc = NULL;
+
+		if (change->event == EVENT_BEGIN) {
+			entry.open = change->what;
+			entry.name = doc_string(name);
+			if (last_s && time_s < last_s + RELAPSE_DELAYS * notifier->delay_ms / 1000)
+				entry.relapses++;
 			else
-				relapses = 0;
+				entry.relapses = 0;
 		}
-		if (relapses)
-			doc_set_number(entry, "relapses", relapses);
-		doc_set(notifier->ledger, DOC_KEY(name), entry);
+		doc = ledger_entry_encode(&entry);
+		entry_set(finding, ledger_entry_decode(doc));
 	}
+}
+
+void notifier_init(struct notifier *notifier, const char *channel, json_t *ledger, uint64_t now_ms)
+{
+	*notifier = (struct notifier){
+		.channel = channel, .round_ms = now_ms, .reported_ms = now_ms,
+		.finding_by_key = dm_hash_create(FINDINGS_USUAL),
+	};
+	CM_ASSERT(notifier->finding_by_key);
+	dm_list_init(&notifier->findings);
+	ledger_merge(notifier, ledger);
+}
+
+void notifier_free(struct notifier *notifier)
+{
+	if (!notifier->finding_by_key)
+		return;
+	EACH_TRACKED(finding, notifier)
+		finding_forget(notifier, finding);
+	dm_hash_destroy(notifier->finding_by_key);
+	free(notifier->peer);
+	*notifier = (struct notifier){};
 }
 
 /* ---- what is present ---- */
 
-static bool is_complete(const json_t *view)
+static bool is_complete(const struct notify_round *round)
 {
-	DOC_EACH(node, doc_get(view, "nodes"))
-		if (doc_is(node, "state", "unknown") || json_is_false(doc_get(node, "quorate")))
+	EACH_OF(problem, round, problem)
+		if (problem->severity == SEVERITY_UNKNOWN)
 			return false;
-	DOC_EACH(problem, doc_get(view, "problems"))
-		if (doc_is(problem, "severity", "unknown"))
-			return false;
-	return true;
+	return !round->has_unknown_node && !round->has_inquorate_node;
 }
 
 /* Two kinds stand for several faults, which only the words of their texts tell apart. */
-static struct key key_of(const json_t *problem, const char *name)
+static struct tracked_finding *finding_named(struct notifier *notifier,
+					     const struct wording *problem, const char *name)
 {
-	const char *text = strstr(doc_text(problem, "text"), ": ");
-	struct key key = { "" };
-	size_t used;
+	const char *text = strstr(problem->text, ": ");
+	char key[KEY_BYTES] = "";
 
-	(void)snprintf(key.text, sizeof(key.text), "%s %s %s %s ", doc_text(problem, "kind"),
-		       doc_text(problem, "severity"), doc_text(problem, "subject"), name);
-	if (!doc_is(problem, "kind", "warning") && !doc_is(problem, "kind", "daemon-down"))
-		return key;
-	for (used = strlen(key.text); text && *text && *text != ';'; text++)
-		if (isalpha((unsigned char)*text) && used < sizeof(key.text) - 1)
-			key.text[used++] = *text;
-	return key;
+	(void)snprintf(key, sizeof(key), "%s %s %s %s ", problem->kind,
+		       severity_word(problem->severity), problem->subject, name);
+	if (problem->id == FINDING_WARNING || problem->id == FINDING_DAEMON_DOWN)
+		for (size_t used = strlen(key); text && *text && *text != ';'; text++)
+			if (isalpha((unsigned char)*text) && used < sizeof(key) - 1)
+				key[used++] = *text;
+	return finding_get(notifier, key);
 }
 
-static bool has_lasted(const struct notifier *notifier, const json_t *sighting, uint64_t now_ms)
+static bool has_lasted(const struct notifier *notifier, const struct sighting *seen)
 {
-	const json_t *problem = doc_get(sighting, "problem");
-	uint64_t lasted_ms = now_ms - doc_number(sighting, "since_ms");
+	uint64_t lasted_ms = seen->last_ms - seen->since_ms;
 
-	if (doc_is(problem, "class", "routine"))
+	if (seen->problem.is_routine)
 		return lasted_ms >= ROUTINE_DELAYS * notifier->delay_ms;
-	if (doc_is(problem, "severity", "unknown"))
+	if (seen->problem.severity == SEVERITY_UNKNOWN)
 		return lasted_ms >= UNKNOWN_DELAYS * notifier->delay_ms;
-	return lasted_ms >= notifier->delay_ms || doc_number(sighting, "appearances") >= FLAPS;
+	return lasted_ms >= notifier->delay_ms || seen->appearances >= FLAPS;
 }
 
-static void sighting_note(struct notifier *notifier, json_t *problem, const char *name,
-			  uint64_t now_ms)
+static void sighting_note(struct notifier *notifier, const struct wording *problem,
+			  const char *name, uint64_t now_ms)
 {
-	struct key key = key_of(problem, name);
-	json_t *sighting = doc_child(notifier->sightings, key.text);
-	const json_t *entry = doc_get(notifier->ledger, key.text);
+	struct tracked_finding *finding = finding_named(notifier, problem, name);
+	struct sighting *seen = &finding->seen;
 
-	if (!doc_get(sighting, "since_ms")) {
-		doc_set_number(sighting, "since_ms", now_ms);
-		doc_count(sighting, "appearances");
+	/* A message lists the findings in the order in which they have appeared. */
+	if (!seen->last_ms)
+		dm_list_move(&notifier->findings, &finding->list);
+	if (!seen->since_ms) {
+		seen->since_ms = now_ms;
+		seen->appearances++;
 	}
-	doc_set_number(sighting, "last_ms", now_ms);
-	doc_set(sighting, "problem", json_incref(problem));
-	doc_set_text(sighting, "name", name);
-	if (is_open(entry))
-		doc_set_number(sighting, "appearances", 0);
-	else if (has_lasted(notifier, sighting, now_ms))
-		doc_set_number(sighting, "due_after", doc_number(entry, "time"));
+	seen->last_ms = now_ms;
+	wording_hold(&seen->problem, problem);
+	seen->name = name;
+	if (is_open(&finding->entry)) {
+		seen->appearances = 0;
+	} else if (has_lasted(notifier, seen)) {
+		seen->is_due = true;
+		seen->due_after_s = finding->entry.time_s;
+	}
 }
 
 /*
  * The legs of an array that has returned are out for up to two minutes more. That continues the
  * array's fault, if it was announced. Returns whether @problem does so.
  */
-static bool outage_continue(struct notifier *notifier, const json_t *problem, uint64_t now_ms)
+static bool outage_continue(struct notifier *notifier, const struct wording *problem,
+			    uint64_t now_ms)
 {
 	bool continues = false;
 
-	if (!doc_is(problem, "kind", "leg-failed"))
+	if (problem->id != FINDING_LEG_FAILED)
 		return false;
-	DOC_EACH_MEMBER(entry, notifier->ledger) {
-		if (!doc_is(entry, "kind", "array-down") &&
-		    !doc_is(entry, "kind", "array-unreachable"))
+	EACH_TRACKED(finding, notifier) {
+		enum finding_id id = finding->entry.open.id;
+
+		if ((id != FINDING_ARRAY_DOWN && id != FINDING_ARRAY_UNREACHABLE) ||
+		    strcmp(finding->entry.name, problem->array) != 0)
 			continue;
-		if (!doc_is(entry, "name", doc_text(problem, "array")))
-			continue;
-		doc_set_number(doc_child(notifier->sightings, DOC_KEY(entry)), "last_ms", now_ms);
+		finding->seen.last_ms = now_ms;
 		continues = true;
 	}
 	return continues;
 }
 
-static void sightings_update(struct notifier *notifier, const struct notify_round *round)
+static void sighting_age(const struct notifier *notifier, struct tracked_finding *finding,
+			 bool is_certain, uint64_t now_ms)
 {
-	bool is_certain = is_complete(round->view);
-	json_t *sighting;
-	const char *key;
-	void *next;
+	struct sighting *seen = &finding->seen;
+	uint64_t absent_ms = now_ms - seen->last_ms;
 
-	DOC_EACH(problem, doc_get(round->view, "problems")) {
-		if (outage_continue(notifier, problem, round->now_ms))
-			continue;
-		DOC_EACH(name, doc_get(problem, "names"))
-			sighting_note(notifier, problem, doc_string(name), round->now_ms);
-		if (!json_array_size(doc_get(problem, "names")))
-			sighting_note(notifier, problem, "the cluster", round->now_ms);
-	}
-	json_object_foreach_safe(notifier->sightings, next, key, sighting) {
-		uint64_t absent_ms = round->now_ms - doc_number(sighting, "last_ms");
-
-		/* Any later entry shows that some node has announced it. */
-		if (doc_number(doc_get(notifier->ledger, key), "time") >
-		    doc_number(sighting, "due_after"))
-			doc_set(sighting, "due_after", NULL);
-		if (absent_ms && is_certain)
-			doc_set(sighting, "since_ms", NULL);
-		if (absent_ms > notifier->delay_ms *
-				(doc_get(sighting, "due_after") ? OWED_DELAYS : MEMORY_DELAYS))
-			(void)json_object_del(notifier->sightings, key);
+	/* Any later entry shows that some node has announced it. */
+	if (finding->entry.time_s > seen->due_after_s)
+		seen->is_due = false;
+	if (absent_ms && is_certain)
+		seen->since_ms = 0;
+	if (absent_ms > notifier->delay_ms * (seen->is_due ? OWED_DELAYS : MEMORY_DELAYS)) {
+		json_decref(seen->problem.doc);
+		*seen = (struct sighting){};
 	}
 }
 
-static bool is_present(const struct notifier *notifier, const char *key, uint64_t now_ms)
+static void findings_update(struct notifier *notifier, const struct notify_round *round)
 {
-	const json_t *sighting = doc_get(notifier->sightings, key);
+	uint64_t now_ms = round->now_ms;
+	bool is_certain = is_complete(round);
 
-	return sighting && doc_number(sighting, "last_ms") == now_ms;
-}
-
-/* An incomplete view neither counts nor starts the count again. */
-static void absences_update(struct notifier *notifier, const struct notify_round *round)
-{
-	uint64_t step_ms = MIN(round->now_ms - notifier->round_ms, notifier->delay_ms);
-	bool is_certain = is_complete(round->view);
-	json_t *absences = json_object();
-
-	DOC_EACH_MEMBER(entry, notifier->ledger) {
-		const char *key = DOC_KEY(entry);
-		bool has_begun = doc_get(notifier->absences, key);
-
-		if (!is_open(entry) || is_present(notifier, key, round->now_ms) ||
-		    (!has_begun && !is_certain))
+	EACH_OF(answer, round, answer)
+		ledger_merge(notifier, answer->state.ledger);
+	EACH_TRACKED(finding, notifier)
+		if (!is_open(&finding->entry) &&
+		    finding->entry.time_s + LEDGER_RETENTION_S < round->time_s)
+			entry_set(finding, (struct ledger_entry){});
+	EACH_OF(problem, round, problem) {
+		if (outage_continue(notifier, problem, now_ms))
 			continue;
-		doc_set_number(absences, key, doc_number(notifier->absences, key) +
-			       (has_begun && is_certain ? step_ms : 0));
+		DOC_EACH(name, problem->names)
+			sighting_note(notifier, problem, doc_string(name), now_ms);
+		if (!json_array_size(problem->names))
+			sighting_note(notifier, problem, "the cluster", now_ms);
 	}
-	json_decref(notifier->absences);
-	notifier->absences = absences;
+	EACH_TRACKED(finding, notifier) {
+		sighting_age(notifier, finding, is_certain, now_ms);
+		/* An incomplete view neither counts nor starts the count again. */
+		if (!is_open(&finding->entry) || finding->seen.last_ms == now_ms) {
+			finding->is_absent = false;
+			finding->absent_ms = 0;
+		} else if (is_certain) {
+			if (finding->is_absent)
+				finding->absent_ms += MIN(now_ms - notifier->round_ms,
+							  notifier->delay_ms);
+			finding->is_absent = true;
+		}
+		if (!finding->entry.open.doc && !finding->seen.last_ms)
+			finding_forget(notifier, finding);
+	}
+	notifier->round_ms = now_ms;
 }
 
 /* ---- what is due ---- */
 
 /* Findings with the same text make one change. */
-static json_t *change_add(json_t *changes, const char *event, const json_t *from, const char *key,
-			  const char *name)
+static struct change *change_get(struct changes *changes, enum change_event event,
+				 const struct wording *what)
 {
-	struct key group;
-	json_t *change;
+	struct change *change;
 
-	(void)snprintf(group.text, sizeof(group.text), "%s %s %s %s", event, doc_text(from, "kind"),
-		       doc_text(from, "severity"), doc_text(from, "text"));
-	change = doc_child(changes, group.text);
-	doc_set_text(change, "event", event);
-	doc_copy(change, from, "kind", "severity", "subject", "text", "advice", NULL);
-	doc_append(doc_array(change, "names"), json_string(name));
-	doc_set_text(doc_child(change, "keys"), key, name);
-	doc_set(change, "is_present", json_false());
+	EACH_OF(known, changes, change)
+		if (known->event == event && known->what.severity == what->severity &&
+		    !strcmp(known->what.text, what->text) && !strcmp(known->what.kind, what->kind))
+			return known;
+	change = GROW(changes, change);
+	*change = (struct change){ event, .names = json_object() };
+	wording_hold(&change->what, what);
 	return change;
 }
 
-static json_t *changes_due(struct notifier *notifier, const struct notify_round *round)
+static struct changes changes_due(const struct notifier *notifier, bool is_certain)
 {
-	json_auto_t *changes = json_object();
-	bool is_certain = is_complete(round->view);
-	json_t *in_order = json_array();
+	struct changes changes = {};
+	struct change *change;
 
-	DOC_EACH_MEMBER(sighting, notifier->sightings)
-		if (doc_get(sighting, "due_after"))
-			doc_set(change_add(changes, "begin", doc_get(sighting, "problem"),
-					   DOC_KEY(sighting), doc_text(sighting, "name")),
-				"is_present", json_boolean(doc_get(sighting, "since_ms")));
-	DOC_EACH_MEMBER(absence, notifier->absences) {
-		const json_t *entry = doc_get(notifier->ledger, DOC_KEY(absence));
-		uint64_t shift = MIN(2 * doc_number(entry, "relapses"), HOLD_SHIFT_MAX);
-
-		if (is_certain &&
-		    (uint64_t)json_integer_value(absence) >= notifier->delay_ms << shift)
-			change_add(changes, "end", entry, DOC_KEY(absence),
-				   doc_text(entry, "name"));
+	EACH_TRACKED(finding, notifier) {
+		if (!finding->seen.is_due)
+			continue;
+		change = change_get(&changes, EVENT_BEGIN, &finding->seen.problem);
+		doc_set_text(change->names, finding->key, finding->seen.name);
+		change->is_present = finding->seen.since_ms;
 	}
-	DOC_EACH_MEMBER(change, changes)
-		doc_append(in_order, json_incref(change));
-	return in_order;
+	EACH_TRACKED(finding, notifier) {
+		uint64_t shift = MIN(2 * finding->entry.relapses, HOLD_SHIFT_MAX);
+
+		if (is_certain && finding->is_absent &&
+		    finding->absent_ms >= notifier->delay_ms << shift)
+			doc_set_text(change_get(&changes, EVENT_END, &finding->entry.open)->names,
+				     finding->key, finding->entry.name);
+	}
+	return changes;
+}
+
+void changes_drop(struct changes *changes, size_t count)
+{
+	CM_ASSERT(count <= changes->change_count);
+	for (size_t i = 0; i < count; i++) {
+		json_decref(changes->change[i].what.doc);
+		json_decref(changes->change[i].names);
+	}
+	changes->change_count -= count;
+	if (changes->change_count) {
+		memmove(changes->change, changes->change + count,
+			changes->change_count * sizeof(*changes->change));
+	} else {
+		free(changes->change);
+		changes->change = NULL;
+	}
 }
 
 /* ---- which node sends ---- */
 
-static void peer_note(struct notifier *notifier, const json_t *answer, uint64_t now_ms)
+static void peer_note(struct notifier *notifier, const struct notify_answer *answer,
+		      uint64_t now_ms)
 {
-	const json_t *report = doc_get(answer, "report"), *state = state_of(notifier, answer);
-	struct key id;
-	json_t *peer;
+	struct notify_peer *peer = NULL;
 
-	(void)snprintf(id.text, sizeof(id.text), "%" PRIu64, doc_number(answer, "id"));
-	peer = doc_get(notifier->peers, id.text);
-	if (!report) {
-		if (peer)
-			doc_set_number(peer, "until_ms", doc_number(peer, "seen_ms") +
-				       SILENT_DELAYS * notifier->delay_ms);
-	} else if (doc_flag(doc_get(report, "notify"), "is_running") &&
-		   doc_flag(state, "is_ready")) {
-		peer = doc_child(notifier->peers, id.text);
-		doc_copy(peer, answer, "id", NULL);
-		doc_copy(peer, state, "ticket", NULL);
-		doc_set_number(peer, "seen_ms", now_ms);
-		doc_set_number(peer, "until_ms", now_ms + notifier->delay_ms);
-	} else {
-		(void)json_object_del(notifier->peers, id.text);
-	}
+	EACH_OF(known, notifier, peer)
+		if (known->id == answer->id)
+			peer = known;
+	if (answer->is_running && answer->state.is_ready)
+		*(peer ?: GROW(notifier, peer)) = (struct notify_peer){
+			answer->id, answer->state.ticket, now_ms, now_ms + notifier->delay_ms };
+	else if (peer && answer->has_report)
+		*peer = notifier->peer[--notifier->peer_count];
+	else if (peer)
+		peer->until_ms = peer->seen_ms + SILENT_DELAYS * notifier->delay_ms;
 }
 
 static bool is_first(struct notifier *notifier, const struct notify_round *round)
 {
-	const json_t *self = json_array_get(round->answers, 0);
-	bool has_report = doc_get(self, "report");
+	const struct notify_answer *self = round->answer;
 	uint64_t highest = 0;
 
-	DOC_EACH(answer, round->answers) {
-		highest = MAX(highest, doc_number(state_of(notifier, answer), "ticket"));
+	EACH_OF(answer, round, answer) {
+		highest = MAX(highest, answer->state.ticket);
 		if (answer != self)
 			peer_note(notifier, answer, round->now_ms);
 	}
-	if (has_report)
+	if (self->has_report)
 		notifier->reported_ms = round->now_ms;
 	else if (round->now_ms - notifier->reported_ms < BLIND_DELAYS * notifier->delay_ms)
 		return false;
-	if (!notifier->ticket && notifier->is_ready && doc_flag(doc_get(self, "report"), "quorate"))
+	if (!notifier->ticket && notifier->is_ready && self->is_quorate)
 		notifier->ticket = highest + 1;
-	DOC_EACH_MEMBER(peer, notifier->peers) {
-		uint64_t own = notifier->ticket ?: UINT64_MAX;
-		uint64_t other = doc_number(peer, "ticket") ?: UINT64_MAX;
+	EACH_OF(peer, notifier, peer) {
+		uint64_t own = notifier->ticket ?: UINT64_MAX, other = peer->ticket ?: UINT64_MAX;
 
-		if (round->now_ms <= doc_number(peer, "until_ms") &&
-		    (!has_report || other < own ||
-		     (other == own && doc_number(peer, "id") < doc_number(self, "id"))))
+		if (round->now_ms <= peer->until_ms &&
+		    (!self->has_report || other < own || (other == own && peer->id < self->id)))
 			return false;
 	}
 	return true;
 }
 
-json_t *notifier_round(struct notifier *notifier, const struct notify_round *round)
+struct changes notifier_decide(struct notifier *notifier, const struct notify_round *round)
 {
 	/* Nodes that become ready together must see each other before one of them sends. */
 	bool was_ready = notifier->is_ready;
-	json_t *changes;
+	struct changes changes;
 
-	ledgers_merge(notifier, round);
-	sightings_update(notifier, round);
-	absences_update(notifier, round);
-	notifier->round_ms = round->now_ms;
-	changes = changes_due(notifier, round);
-	if (!json_array_size(changes))
+	findings_update(notifier, round);
+	changes = changes_due(notifier, is_complete(round));
+	if (!changes.change_count)
 		notifier->failures = 0;
 	notifier->is_ready = !notifier->failures || round->now_ms >= notifier->retry_ms;
 	notifier->is_sender = is_first(notifier, round) && was_ready && notifier->is_ready;
 	if (!notifier->is_sender)
-		(void)json_array_clear(changes);
+		changes_drop(&changes, changes.change_count);
 	return changes;
 }
 
@@ -375,15 +442,4 @@ void notifier_failed(struct notifier *notifier, uint64_t now_ms)
 	notifier->failures++;
 	notifier->ticket = 0;
 	notifier->is_ready = notifier->is_sender = false;
-}
-
-json_t *notifier_state(const struct notifier *notifier)
-{
-	json_t *state = json_object();
-
-	doc_set_number(state, "ticket", notifier->ticket);
-	doc_set(state, "is_ready", json_boolean(notifier->is_ready));
-	doc_set(state, "is_sender", json_boolean(notifier->is_sender));
-	doc_set(state, "ledger", json_deep_copy(notifier->ledger));
-	return state;
 }
