@@ -750,6 +750,7 @@ static void test_setup(void)
 
 	set(2, "setup", "{'findings':[], 'settings':{'token':'2'}}");
 	setup_is("ok", "token is 1 on n1, n2, and 2 on n3", "a harmless difference");
+	shows("notices.0.kind", "'settings-differ'");
 	set(0, "setup", "{'settings':{'proxy_witness':'0'}}");
 	set(1, "setup", "{'settings':{'proxy_witness':'0'}}");
 	doc_set(doc_get(doc_get(doc_get(json_array_get(answers, 1), "report"), "setup"),
@@ -800,6 +801,33 @@ static void test_previews(void)
 	   "any array while a node awaits fencing");
 }
 
+static void test_marks(void)
+{
+	cluster(1);
+	set(0, "vgs.V.pvs.A", "{'marked_missing':true, 'device':'/dev/a'}");
+	verdict("warning pv-marked-missing", "a PV works, and is still marked as missing");
+	OK(strstr(doc_string(at(view, "problems.0.advice")), "--restoremissing vg /dev/a"),
+	   "the advice names it");
+	east_down();
+	verdict("critical array-down", "while it is away, its array is the problem");
+
+	cluster(1);
+	set(0, "vgs.V.pvs.A", "{'damaged_metadata':true}");
+	verdict("warning metadata-damaged metadata-at-risk", "one of two copies is damaged");
+
+	cluster(1);
+	set_all("mirrors.0", "{'one_pv':true}");
+	set_all("mirrors.0.legs.1", "{'pvs':['A']}");
+	verdict("warning legs-share-pv", "both legs are on one PV");
+
+	cluster(1);
+	set_all("mirrors.0", "{'move':{'from':'A', 'to':'B', 'plain':true}}");
+	verdict("ok", "a move that runs");
+	EACH_NODE(n)
+		deactivate(n);
+	verdict("warning move-stopped", "and one that no node runs");
+}
+
 static void test_space_and_load(void)
 {
 	cluster(1);
@@ -843,6 +871,7 @@ int main(void)
 	test_damage();
 	test_setup();
 	test_previews();
+	test_marks();
 	test_space_and_load();
 	return tap_done();
 }

@@ -63,9 +63,11 @@ static const char *findings(void)
 	survey_sharing(doc, &report, &listed);
 	dm_pool_destroy(mem);
 	*text = '\0';
-	DOC_EACH(finding, doc_get(doc, "findings"))
+	DOC_EACH(finding, doc_get(doc, "findings")) {
+		IS_INT(finding_of(doc_text(finding, "kind")), FINDING_EXCLUSIVE_ONLY, "the kind");
 		(void)snprintf(text + strlen(text), sizeof(text) - strlen(text), "%s: %s",
 			       doc_text(finding, "lv"), doc_text(finding, "text"));
+	}
 	return text;
 }
 
