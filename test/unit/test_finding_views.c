@@ -66,7 +66,7 @@ static bool doctor_agrees(const json_t *view, enum finding_id id)
 	conf_defaults(&facts->files.conf);
 	view_facts_take(&facts->view, view, NULL);
 	findings = node_judge(facts, CHECK_BIT(VGS) | CHECK_BIT(CONF) | CHECK_BIT(LOGS) |
-			      CHECK_BIT(HEALTH));
+			      CHECK_BIT(MIRRORS) | CHECK_BIT(HEALTH));
 	EACH_OF(finding, &findings, finding)
 		count += !strcmp(finding->kind, finding_kind(id)) &&
 			 !strcmp(finding->advice, ADVICE) &&

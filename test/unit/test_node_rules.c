@@ -544,7 +544,7 @@ static void test_vgs(void)
 	finds("!vgs -health", "array east: down -> cmirrorctl replace vg @east\n");
 	f->pvs.vg->missing_count = 1;
 	VIEW_HAS("array-offline", WARNING, "offline", "leg online");
-	finds("?health", "leg online");
+	finds("?mirrors -health", "leg online");
 	f->pvs.vg_count = 0;
 	finds("!vgs", "sees none of the disks of VG vg");
 	f->pvs.vg_count = 0;
@@ -723,7 +723,16 @@ static void test_volumes(void)
 	finds("!mirrors", "vg/data: it failed -> fix it");
 	VOLUME_HAS("leg-failed", CRITICAL, "vg/data: it failed", "fix it");
 	VIEW_HAS("array-down", CRITICAL, "array east: down", "cmirrorctl replace vg @east");
-	finds("!vgs -health", "array east: down -> cmirrorctl replace vg @east\n");
+	finds("!vgs -mirrors -health", "array east: down -> cmirrorctl replace vg @east\n");
+	VOLUME_HAS("leg-offline", WARNING, "vg/data: leg 1 was taken offline", "online vg/leg_1");
+	finds("?mirrors", "vg/data: leg 1 was taken offline -> online vg/leg_1");
+	VOLUME_HAS("leg-offline", WARNING, "vg/data: leg 1 was taken offline", "online vg/leg_1");
+	VIEW_HAS("array-offline", WARNING, "array /dev/b: offline", "online UUID");
+	finds("?mirrors -health", "array /dev/b: offline -> online UUID");
+	VOLUME_HAS("leg-offline", WARNING, "vg/data: leg 1 was taken offline", "online vg/leg_1");
+	VIEW_HAS("leg-offline", WARNING, "vg/data on n1: leg 1 was taken offline", "online it");
+	f->host.run_free_kib = 60;
+	finds("!run ?mirrors -health", "vg/data on n1: leg 1 was taken offline -> online it");
 	VOLUME_HAS("duplicate-pv", WARNING, "vg: a clone", "hide it");
 	finds("?mirrors", "vg: a clone -> hide it");
 	f->devices.mirror->is_suspended = true;

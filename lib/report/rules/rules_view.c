@@ -14,6 +14,9 @@ static enum check_id check_of(const struct relayed_finding *finding)
 	case FINDING_SETTINGS_CONFLICT:
 	case FINDING_SETTINGS_DIFFER:
 		return CHECK_CONF;
+	case FINDING_ARRAY_OFFLINE:
+	case FINDING_LEG_OFFLINE:
+		return CHECK_MIRRORS;
 	case FINDING_LOG_AT_RISK:
 		return CHECK_LOGS;
 	default:

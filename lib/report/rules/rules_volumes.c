@@ -4,20 +4,31 @@
 
 #include "lib/report/rules/rules.h"
 
-static void volumes_relay(struct judge *j, bool of_snapshots)
+/* The view has one finding, with one remedy, for all legs that are out on an array. */
+static bool is_in_view(const struct node_facts *facts, enum finding_id id)
 {
-	/* The view then has one finding, with one remedy, for all failed legs of that array. */
-	bool is_array_away = view_has(j->facts, FINDING_ARRAY_DOWN) ||
-			     view_has(j->facts, FINDING_ARRAY_UNREACHABLE);
+	if (id == FINDING_LEG_OFFLINE)
+		return view_has(facts, FINDING_ARRAY_OFFLINE) || view_has(facts, id);
+	return id == FINDING_LEG_FAILED && (view_has(facts, FINDING_ARRAY_DOWN) ||
+					    view_has(facts, FINDING_ARRAY_UNREACHABLE));
+}
+
+/* Returns whether it has left one to the view. */
+static bool volumes_relay(struct judge *j, bool of_snapshots)
+{
+	bool has_left_one = false;
 
 	EACH_OF(finding, &j->facts->volumes, finding) {
 		enum finding_id id = finding_of(finding->kind);
 		bool is_of_snapshot = id >= FINDING_SNAPSHOT_FILLING &&
 				      id <= FINDING_SNAPSHOT_UNKNOWN;
 
-		if (is_of_snapshot == of_snapshots && !(id == FINDING_LEG_FAILED && is_array_away))
+		if (is_in_view(j->facts, id))
+			has_left_one = true;
+		else if (is_of_snapshot == of_snapshots)
 			judge_relay(j, finding);
 	}
+	return has_left_one;
 }
 
 /* Returns whether one is parked, which says why it is suspended. */
@@ -48,7 +59,9 @@ void check_mirrors(struct judge *j)
 	const struct node_facts *facts = j->facts;
 	struct names active = {}, suspended = {};
 
-	volumes_relay(j, false);
+	judge_view(j);
+	if (volumes_relay(j, false))
+		judge_skip(j, "legs have failed with their array; see above");
 	EACH_OF(mirror, &facts->devices, mirror) {
 		names_add(&active, mirror->name);
 		if (mirror->is_suspended)
@@ -77,7 +90,7 @@ void check_snapshots(struct judge *j)
 {
 	const struct node_facts *facts = j->facts;
 
-	volumes_relay(j, true);
+	(void)volumes_relay(j, true);
 	/* Each active snapshot has a critical finding of its own. */
 	if (daemon_runs(facts, DAEMON_CLVMD) && !daemon_runs(facts, DAEMON_CSNAPD) &&
 	    !is_alone(facts))
