@@ -828,8 +828,33 @@ static void test_marks(void)
 	verdict("warning move-stopped", "and one that no node runs");
 }
 
+static void space_says(const char *want, const char *name)
+{
+	char text[4096] = "";
+	struct screen screen = { .out = fmemopen(text, sizeof(text), "w") };
+	char *line;
+
+	set_all("vgs.V", "{'mirror_free_bytes':1048576}");
+	merge();
+	print_cluster(&screen, view, false);
+	(void)fclose(screen.out);
+	line = strstr(text, "Space for mirrors: ");
+	IS_STR(line ? line + strlen("Space for mirrors: ") : text, want, "%s", name);
+}
+
+#define WITH_EAST \
+	"1 MiB in vg\n  This counts east: a new mirror with a leg there starts degraded.\n"
+
 static void test_space_and_load(void)
 {
+	cluster(1);
+	space_says("1 MiB in vg\n", "the space for mirrors");
+	east_legs("offline", "leg-offline", "warning");
+	space_says(WITH_EAST, "with an array that is offline");
+	cluster(1);
+	east_down();
+	space_says(WITH_EAST, "or down");
+
 	cluster(1);
 	set(0, "vgs.V", "{'used_percent':93, 'is_nearly_full':true}");
 	set(0, "vgs.V.pvs.A", "{'free_bytes':4096}");

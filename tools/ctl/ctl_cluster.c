@@ -236,6 +236,19 @@ static void section_print(const struct printer *p, const struct section *section
 	}
 }
 
+/* lvcreate also puts a leg on an array that is away, so its space counts. */
+static void away_print(const struct printer *p)
+{
+	json_auto_t *away = json_array();
+
+	DOC_EACH(array, doc_get(p->view, "arrays"))
+		if (doc_is(array, "state", "down") || doc_is(array, "state", "offline"))
+			doc_append(away, json_incref(doc_get(array, "name")));
+	if (json_array_size(away))
+		screen_note(p->screen, 2, INK_BUSY, "This counts %s: a new mirror with a leg there "
+			    "starts degraded.", names(p, away).text);
+}
+
 static void space_print(const struct printer *p)
 {
 	json_auto_t *sizes = json_array();
@@ -251,6 +264,7 @@ static void space_print(const struct printer *p)
 		return;
 	screen_ink(p->screen, INK_HEAD, "Space for mirrors: ");
 	fprintf(p->screen->out, "%s\n", names(p, sizes).text);
+	away_print(p);
 }
 
 void print_cluster(const struct screen *screen, const json_t *view, bool shows_all)

@@ -362,7 +362,8 @@ static void space_print(FILE *out, const json_t *view)
 {
 	arrays_print(out, view, "size_bytes", "Space that the VG has on the array.");
 	arrays_print(out, view, "free_bytes", "The part of it that LVM can still allocate.");
-	family(out, "vg_mirror_free_bytes", "gauge", "Total size of the mirrors that still fit.");
+	family(out, "vg_mirror_free_bytes", "gauge",
+	       "Total size of the mirrors that still fit, also on arrays that are away.");
 	DOC_EACH(vg, doc_get(view, "vgs")) {
 		fputs("cmirror_vg_mirror_free_bytes", out);
 		label(out, '{', "vg", doc_text(vg, "name"));
