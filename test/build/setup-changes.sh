@@ -32,6 +32,14 @@ echo '{"findings":[{"verdict":"warning","kind":"fencing-outdated","text":"old"}]
 said=$("$CM_TOP_BUILDDIR/tools/cmirrorctl" setup fence-test --yes "$data/agent.plan" 2>&1)
 like 'no fencing test while dlm_controld has other arguments' "$(xargs <<< "$said")" \
 	'old .*no node was reset'
+nodes
+echo '{"findings":[{"verdict":"warning","severity":"ok","text":"meant","cure":"or not"},
+	{"verdict":"warning","text":"of 0.4.0"}, {"verdict":"ok","text":"well"}]}' |
+	jq -c . > "$SETUP_NODES/doctor"
+setup agent ''
+is "setup keeps the doctor's severities" "$status $(grep 'the doctor on' <<< "$said")" \
+	"0 Notice from the doctor on $all: meant -> or not
+Warning from the doctor on $all: of 0.4.0"
 nodes 'member(3)'
 echo action=status > "$SETUP_NODES/fails"
 said=$("$CM_TOP_BUILDDIR/tools/cmirrorctl" setup fence-test --yes "$data/agent.plan" 2>&1)

@@ -48,7 +48,7 @@ static void findings_check(const struct findings *findings)
 
 	CM_ASSERT(out);
 	EACH_OF(finding, findings, finding)
-		CM_ASSERT(!*finding->advice == (finding->verdict < VERDICT_WARNING));
+		CM_ASSERT(!*finding->advice == (finding->verdict < VERDICT_NOTICE));
 	findings_print(&(struct screen){ out, true, .columns = 50 }, findings);
 	findings_print_json(out, findings);
 	CM_ASSERT(!fclose(out));

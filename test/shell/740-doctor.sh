@@ -24,7 +24,7 @@ comes_to() { on "$1" 'cmirrorctl doctor || :' | has -E "^$2 +$3 +.*$4"; }
 # The rig itself has corosync without keys.
 is_well() { # is_well NODE [CHECK...]: with a warning besides
 	examine "$1" 0
-	[ "$(awk '$1 == "warning" { print $2 }' <<< "$said" | xargs)" = \
+	[ "$(awk '$1 ~ /^(notice|warning)$/ { print $2 }' <<< "$said" | xargs)" = \
 		"$(echo corosync "${@:2}")" ] || die "other warnings than expected"
 }
 clvmd_stop() { on "$1" 'pkill -x clvmd; while pgrep -x clvmd > /dev/null; do sleep 0.1; done'; }
@@ -97,7 +97,7 @@ examine 3 1
 says problem clvmd 'is not running'
 on 3 "cp /etc/machine-id /tmp/; echo $(on 2 cat /etc/machine-id) > /etc/machine-id
 	mkdir -p ${conf%/*}; echo 'repair_delay = 7' > $conf; clvmd"
-wait_for 10 "its report" comes_to 1 warning cmirror.conf 'repair_delay is 30 on n1, n2, and 7 on n3'
+wait_for 10 "its report" comes_to 1 notice cmirror.conf 'repair_delay is 30 on n1, n2, and 7 on n3'
 examine 1 0
 says warning machine-id 'n[23] and n[23] have the same'
 examine 3 0

@@ -55,9 +55,12 @@ static bool metrics_agree(const json_t *view, enum finding_id id)
 
 static bool doctor_agrees(const json_t *view, enum finding_id id)
 {
+	static const enum verdict verdicts[] = {
+		VERDICT_NOTICE, VERDICT_WARNING, VERDICT_WARNING, VERDICT_PROBLEM,
+	};
 	NODE_FACTS_AUTO *facts = node_facts_new();
 	FINDINGS_AUTO findings = {};
-	bool is_critical = finding_severity(id) == SEVERITY_CRITICAL;
+	enum severity severity = finding_severity(id);
 	unsigned int count = 0;
 
 	facts->status[SECTION_FILES].state = facts->status[SECTION_CLVMD].state = FACT_KNOWN;
@@ -70,7 +73,7 @@ static bool doctor_agrees(const json_t *view, enum finding_id id)
 	EACH_OF(finding, &findings, finding)
 		count += !strcmp(finding->kind, finding_kind(id)) &&
 			 !strcmp(finding->advice, ADVICE) &&
-			 finding->verdict == (is_critical ? VERDICT_PROBLEM : VERDICT_WARNING);
+			 finding->severity == severity && finding->verdict == verdicts[severity];
 	return count == 1;
 }
 

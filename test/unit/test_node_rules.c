@@ -187,7 +187,10 @@ static void print(const struct findings *findings, unsigned int columns, bool ha
 	(void)fclose(out);
 }
 
-/* @blamed lists checks, each after ! for a problem, ? for a warning, or - for skipped. */
+/*
+ * @blamed lists checks, each after ! for a problem, ? for a warning, ~ for a notice, or - for
+ * skipped.
+ */
 static void finds(const char *blamed, const char *words)
 {
 	int name_len = (int)strcspn(words, "\n");
@@ -198,7 +201,7 @@ static void finds(const char *blamed, const char *words)
 	EACH_OF(finding, &findings, finding)
 		if (finding->verdict != VERDICT_OK)
 			len += (size_t)snprintf(got + len, sizeof(got) - len, "%s%c%s",
-						len ? " " : "", " -?!"[finding->verdict],
+						len ? " " : "", " -~?!"[finding->verdict],
 						check_name(finding->check));
 	print(&findings, 0, false);
 	IS_STR(got, blamed, "%.*s: verdicts", name_len, words);
@@ -293,18 +296,18 @@ static void test_quorum(void)
 	CLUSTER.own_id = 0;
 	finds("?quorum", "has not told the votes");
 	two_nodes();
-	finds("?quorum", "set quorum.two_node: 1");
+	finds("~quorum", "set quorum.two_node: 1");
 	two_nodes();
 	CLUSTER.has_tie_breaker = true;
 	finds("", "2 of 2 votes");
 	two_nodes();
 	CLUSTER.is_two_node = true;
-	finds("?quorum", "without wait_for_all");
+	finds("~quorum", "without wait_for_all");
 	two_nodes();
 	CLUSTER.is_two_node = CLUSTER.waits_for_all = true;
 	finds("", "2 of 2 votes");
 	CLUSTER.node[1].listed_votes = 3;
-	finds("?quorum", "3 votes are expected, and the nodes have 5");
+	finds("~quorum", "3 votes are expected, and the nodes have 5");
 	CLUSTER.expected = 2;
 	finds("", "3 of 2 votes");
 	CLUSTER.node[1].listed_votes = 3;
@@ -401,13 +404,13 @@ static void test_fencing(void)
 	CLUSTER.node_count = CLUSTER.expected = CLUSTER.votes = 1;
 	finds("", "no other node to fence");
 	FACT_SET(f->files.fencing_error, "Input/output error");
-	finds("?fencing", "dlm.conf: Input/output error");
+	finds("~fencing", "dlm.conf: Input/output error");
 	*APPEND_TO(&DEVICES, change) = (struct fence_change){ 2, false };
 	finds("!fencing", "has started without a fence device for n2");
 	*APPEND_TO(&DEVICES, change) = (struct fence_change){ 2, true };
 	finds("?fencing", "other fence devices for n2");
 	DEVICES.is_unverified = true;
-	finds("?fencing", "dlm.conf is newer");
+	finds("~fencing", "dlm.conf is newer");
 }
 
 static struct heartbeat_facts *heartbeat_runs(void)
@@ -565,7 +568,7 @@ static void test_conf(void)
 	FACT_SET(f->host.outdated_key[DAEMON_CLVMD], "repair_delay");
 	finds("?cmirror.conf", "repair_delay has changed since clvmd read it -> systemctl restart");
 	VIEW_HAS("settings-differ", OK, "repair_delay is 30 on n1, and 300 on n2", "make it equal");
-	finds("?cmirror.conf", "and 300 on n2 -> make it equal");
+	finds("~cmirror.conf", "and 300 on n2 -> make it equal");
 	f->host.machine_id = MACHINE_ID_MISSING;
 	finds("!machine-id", "holds no id");
 	f->host.machine_id = MACHINE_ID_VOLATILE;
@@ -703,7 +706,7 @@ static void test_boot(void)
 		for (size_t u = 0; u < CM_ARRAY_COUNT(units); u++)
 			f->files.unit[units[u]] = cases[i][0][u] == '1' ? UNIT_ENABLED :
 									  UNIT_DISABLED;
-		finds("?boot", cases[i][1]);
+		finds(strcmp(cases[i][1], "unless") ? "?boot" : "~boot", cases[i][1]);
 	}
 	f->kernel.has_qdevice = true;
 	finds("?boot", "not enabled: corosync-qdevice.service -> so that");
@@ -825,7 +828,7 @@ static void test_view(void)
 	NAME_ADD(&f->view, doubt, "VG vg: not read");
 	finds("-logs -health", "VG vg: not read");
 	VIEW_HAS("boot-manual", OK, "n2: not enabled", "enable it");
-	finds("?health", "n2: not enabled");
+	finds("~health", "n2: not enabled");
 	f->cmirrord.has_module = false;
 	VIEW_HAS("module-missing", WARNING,
 		 "n1: cmirrord runs without the kernel module, which mirrors need", "load it");
@@ -945,6 +948,16 @@ static void test_kinds(void)
 	VIEW_HAS("later", CRITICAL, "x", "y");
 	prints(1, "\"problem\",\"text\":\"x\",\"cure\":\"y\",\"kind\":\"later\"}",
 	       "and of a later release's");
+	VIEW_HAS("boot-manual", OK, "x", "y");
+	prints(0, "\nnotice   health        x -> y\n\n0 problems, 0 warnings, 1 notice\n",
+	       "a notice is no warning");
+	VIEW_HAS("boot-manual", OK, "x", "y");
+	prints(1, "\"verdict\":\"warning\",\"text\":\"x\",\"cure\":\"y\",\"kind\":\"boot-manual\","
+	       "\"severity\":\"ok\"}", "but JSON keeps the verdict that it has always had");
+	VIEW_HAS("boot-manual", OK, "x", "y");
+	prints(1, "{\"format\":1,\"verdict\":\"warning\"", "also as the worst");
+	VIEW_HAS("vg-unknown", UNKNOWN, "x", "y");
+	prints(1, "\"vg-unknown\",\"severity\":\"unknown\"}", "an unknown state");
 	f->lvm_conf.has_cluster_locking_type = true;
 	f->lvm_conf.monitoring = false;
 	f->host.run_free_kib = 60;

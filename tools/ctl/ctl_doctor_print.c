@@ -17,6 +17,7 @@ static const struct {
 } verdicts[VERDICT_COUNT] = {
 	[VERDICT_OK] = { "ok", INK_GOOD },
 	[VERDICT_SKIPPED] = { "skipped", INK_PLAIN },
+	[VERDICT_NOTICE] = { "notice", INK_PLAIN },
 	[VERDICT_WARNING] = { "warning", INK_BUSY },
 	[VERDICT_PROBLEM] = { "problem", INK_BAD },
 };
@@ -61,10 +62,13 @@ static void finding_print(const struct screen *screen, const struct finding *f)
 static void sum_print(FILE *out, const size_t total[VERDICT_COUNT], const char *first)
 {
 	size_t problems = total[VERDICT_PROBLEM], warnings = total[VERDICT_WARNING];
+	size_t notices = total[VERDICT_NOTICE];
 
-	fprintf(out, "\n%zu problem%s, %zu warning%s%s%s\n", problems, problems == 1 ? "" : "s",
-		warnings, warnings == 1 ? "" : "s", problems > 1 ? "; begin with " : "",
-		problems > 1 ? first : "");
+	fprintf(out, "\n%zu problem%s, %zu warning%s", problems, problems == 1 ? "" : "s", warnings,
+		warnings == 1 ? "" : "s");
+	if (notices)
+		fprintf(out, ", %zu notice%s", notices, notices == 1 ? "" : "s");
+	fprintf(out, "%s%s\n", problems > 1 ? "; begin with " : "", problems > 1 ? first : "");
 }
 
 /* Only for a terminal: programs may rely on the lines that they have always got. */
@@ -111,24 +115,32 @@ void findings_print(const struct screen *screen, const struct findings *findings
 
 /* ---- for programs ---- */
 
+/* Format 1 has no verdict for a notice, so only the severity tells it from a warning. */
+static const char *json_word(enum verdict verdict)
+{
+	return verdicts[verdict == VERDICT_NOTICE ? VERDICT_WARNING : verdict].word;
+}
+
 void findings_print_json(FILE *out, const struct findings *findings)
 {
 	enum verdict worst = findings_worst(findings);
 	json_auto_t *json = json_pack("{si ss s[]}", "format", 1, "verdict",
-				      verdicts[worst == VERDICT_SKIPPED ? VERDICT_OK : worst].word,
+				      json_word(worst == VERDICT_SKIPPED ? VERDICT_OK : worst),
 				      "findings");
 
 	EACH_OF(f, findings, finding) {
 		json_t *item = doc_append(doc_get(json, "findings"), json_object());
 
 		doc_set_text(item, "check", check_name(f->check));
-		doc_set_text(item, "verdict", verdicts[f->verdict].word);
+		doc_set_text(item, "verdict", json_word(f->verdict));
 		doc_set(item, "text", doc_unicode(f->text));
 		doc_set(item, "cure", doc_unicode(f->advice));
 		if (*f->kind)
 			doc_set_text(item, "kind", f->kind);
 		if (finding_is_risk(f))
 			doc_set_text(item, "risk", *f->advice ? "open" : "accepted");
+		if (f->verdict == VERDICT_NOTICE || f->severity == SEVERITY_UNKNOWN)
+			doc_set_text(item, "severity", severity_word(f->severity));
 	}
 	doc_write(out, json);
 }

@@ -116,60 +116,88 @@ const char *apply_changes(const struct steps *steps)
 	return NULL;
 }
 
-/* Adds the job's host to each of its findings in @problems or @warnings. */
-static void findings_add(const struct remote_job *job, json_t *problems, json_t *warnings)
+/* A finding of the doctor, and the nodes that have it. */
+struct remark {
+	struct remark *next;
+	enum finding_id id;
+	enum severity severity;
+	bool is_warned_of;	/* a warning or a notice that is not accepted */
+	const char *text, *hosts;
+};
+
+static void remark_add(struct remark **list, struct remark remark, const char *host)
+{
+	while (*list && (!text_equal((*list)->text, remark.text) ||
+			 (*list)->severity != remark.severity))
+		list = &(*list)->next;
+	if (!*list)
+		*list = memcpy(text_alloc(sizeof(remark)), &remark, sizeof(remark));
+	if (!text_has_word((*list)->hosts ?: "", host))
+		text_join(&(*list)->hosts, " ", host);
+}
+
+/* The doctor of 0.4.0 gives only a verdict. */
+static void remarks_read(struct remark **list, const struct remote_job *job)
 {
 	json_auto_t *report = json_loads(text_last_line(job->output), 0, NULL);
 
 	if (!report)
-		doc_set_add(doc_child(problems, text_printf("the doctor has failed: %s",
-							    remote_failure(job))), job->host);
+		remark_add(list, (struct remark){ .severity = SEVERITY_CRITICAL, .text =
+			   text_printf("the doctor has failed: %s", remote_failure(job)) },
+			   job->host);
 	DOC_EACH(finding, doc_get(report, "findings")) {
 		const char *cure = doc_text(finding, "cure");
-		const char *text = text_printf("%s%s%s", doc_text(finding, "text"),
-					       *cure ? " -> " : "", cure);
+		struct remark remark = {
+			.id = finding_of(doc_text(finding, "kind")), .severity = SEVERITY_WARNING,
+			.is_warned_of = doc_is(finding, "verdict", "warning"),
+			.text = text_printf("%s%s%s", doc_text(finding, "text"),
+					    *cure ? " -> " : "", cure),
+		};
 
-		/* The plan's fence arguments would not be the ones that fence. */
-		if (doc_is(finding, "verdict", "problem") ||
-		    doc_is(finding, "kind", finding_kind(FINDING_FENCING_OUTDATED)))
-			doc_set_add(doc_child(problems, text), job->host);
-		else if (doc_is(finding, "verdict", "warning"))
-			doc_set_add(doc_child(warnings, text), job->host);
+		if (doc_is(finding, "verdict", "problem"))
+			remark.severity = SEVERITY_CRITICAL;
+		else if (doc_is(finding, "severity", "ok"))
+			remark.severity = SEVERITY_OK;
+		remark_add(list, remark, job->host);
 	}
 }
 
-static const char *findings_text(json_t *findings)
+/* With outdated fence devices, the plan's arguments would not be the ones that fence. */
+static bool is_failure(const struct remark *remark)
+{
+	return remark->severity == SEVERITY_CRITICAL || remark->id == FINDING_FENCING_OUTDATED;
+}
+
+static const char *failures_among(const struct remark *remark)
 {
 	const char *text = NULL;
 
-	DOC_EACH_MEMBER(hosts, findings) {
-		const char *names = NULL;
-
-		DOC_EACH_MEMBER(host, hosts)
-			text_join(&names, " ", doc_string(host));
-		text_add(&text, "%s: %s\n", names, DOC_KEY(hosts));
-	}
+	for (; remark; remark = remark->next)
+		if (is_failure(remark))
+			text_add(&text, "%s: %s\n", remark->hosts, remark->text);
 	return text;
 }
 
 const char *apply_doctor(const struct layout *layout)
 {
-	json_auto_t *problems = json_object(), *warnings = json_object();
 	struct remote_job job[PLAN_NODES_MAX];
+	struct remark *remarks;
 
 	for (unsigned int try = 1;; try++) {
 		size_t count = jobs_run(layout, hosts_all(layout), "echo; cmirrorctl doctor --json",
 					NULL, job);
 
+		remarks = NULL;
 		for (size_t i = 0; i < count; i++)
-			findings_add(&job[i], problems, warnings);
-		if (!json_object_size(problems) || try == DOCTOR_TRIES)
+			remarks_read(&remarks, &job[i]);
+		if (!failures_among(remarks) || try == DOCTOR_TRIES)
 			break;
-		json_object_clear(problems);
-		json_object_clear(warnings);
 		remote_pause(DOCTOR_PAUSE_MS);
 	}
-	TEXT_EACH_LINE(line, findings_text(warnings))
-		printf("Warning from the doctor on %s\n", line);
-	return findings_text(problems);
+	for (const struct remark *remark = remarks; remark; remark = remark->next)
+		if (!is_failure(remark) && remark->is_warned_of)
+			printf("%s from the doctor on %s: %s\n",
+			       remark->severity == SEVERITY_OK ? "Notice" : "Warning",
+			       remark->hosts, remark->text);
+	return failures_among(remarks);
 }

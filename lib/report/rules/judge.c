@@ -128,9 +128,18 @@ void judge_skip(struct judge *j, const char *fmt, ...)
 	va_end(args);
 }
 
-static enum verdict verdict_of(enum severity severity)
+static struct finding *found_add(struct judge *j, const char *kind, enum severity severity,
+				 const char *text, const char *advice)
 {
-	return severity == SEVERITY_CRITICAL ? VERDICT_PROBLEM : VERDICT_WARNING;
+	static const enum verdict verdicts[] = {
+		[SEVERITY_OK] = VERDICT_NOTICE, [SEVERITY_WARNING] = VERDICT_WARNING,
+		[SEVERITY_UNKNOWN] = VERDICT_WARNING, [SEVERITY_CRITICAL] = VERDICT_PROBLEM,
+	};
+	struct finding *finding = finding_add(j, verdicts[severity], text, advice);
+
+	PRINTABLE_SET(finding->kind, kind);
+	finding->severity = severity;
+	return finding;
 }
 
 static void risk_set(const struct judge *j, struct finding *finding, const char *subject)
@@ -173,9 +182,8 @@ struct finding *judge_raise_for(struct judge *j, enum finding_id id, const char 
 	va_end(args);
 	text = strsep(&advice, "\n");
 	CM_ASSERT(advice || *usual.text);
-	finding = finding_add(j, verdict_of(finding_severity(id)), text, advice ?: usual.text);
+	finding = found_add(j, finding_kind(id), finding_severity(id), text, advice ?: usual.text);
 	finding->id = id;
-	PRINTABLE_SET(finding->kind, finding_kind(id));
 	risk_set(j, finding, subject);
 	acceptance_apply(j, finding);
 	return finding;
@@ -183,11 +191,8 @@ struct finding *judge_raise_for(struct judge *j, enum finding_id id, const char 
 
 void judge_relay(struct judge *j, const struct relayed_finding *from)
 {
-	struct finding *finding = finding_add(j, verdict_of(from->severity), from->text,
-					      *from->advice ? from->advice :
-							      "see cmirrorctl cluster");
-
-	PRINTABLE_SET(finding->kind, from->kind);
+	(void)found_add(j, from->kind, from->severity, from->text,
+			*from->advice ? from->advice : "see cmirrorctl cluster");
 }
 
 /* ---- what the checks stand on ---- */

@@ -43,6 +43,7 @@ enum check_id { CHECKS(CHECK_ID) CHECK_COUNT };
 enum verdict {
 	VERDICT_OK,
 	VERDICT_SKIPPED,	/* it does not apply, or cannot be told */
+	VERDICT_NOTICE,		/* it may be a deliberate choice */
 	VERDICT_WARNING,	/* it works worse than it could, or only until something fails */
 	VERDICT_PROBLEM,	/* something does not work now, or data is at risk */
 	VERDICT_COUNT
@@ -53,8 +54,9 @@ struct finding {
 	enum check_id check;
 	enum verdict verdict;
 	char text[FACT_TEXT_BYTES];
-	char advice[FACT_TEXT_BYTES];	/* only a warning or a problem has one */
+	char advice[FACT_TEXT_BYTES];	/* from the verdict notice on */
 	char kind[FACT_WORD_BYTES];	/* "" if nothing was found */
+	enum severity severity;		/* of that, as in the cluster view */
 	enum finding_id id;		/* FINDING_NONE also if it was relayed */
 	char risk[FACT_WORD_BYTES + FACT_NAME_BYTES];	/* KIND:SUBJECT, if it has an id */
 	uint32_t nodeid;		/* of another node that it is about, or 0 */

@@ -53,12 +53,12 @@ setup_aliases() {
 	wait_for 60 "the new names" on_all "cd /dev/mapper && ls ${*#*=}"
 }
 
-# setup_doctor_is_content [PATTERN]: no warning on any node, except one that matches.
+# setup_doctor_is_content [PATTERN]: no notice or warning on any node, except one that matches.
 # shellcheck disable=SC2120 # most callers give none
 setup_doctor_is_content() {
 	local said
 	said=$(on_all cmirrorctl doctor) || { grep -v '^n.: ok' <<< "$said"; return 1; }
-	! grep -E '^n[0-9]: (warning|problem)' <<< "$said" | grep -vE "${1:-^$}"
+	! grep -E '^n[0-9]: (notice|warning|problem)' <<< "$said" | grep -vE "${1:-^$}"
 }
 
 # What setup could change on the nodes and the arrays.

@@ -77,6 +77,8 @@ notice_agrees() { # REGEX
 	local said
 	said=$(on 1 cmirrorctl health --cluster) && has -E "^NOTICE: .*($1)" <<< "$said" ||
 		check_say "health --cluster: $said" || return
+	said=$(on 1 cmirrorctl doctor) && has -E "^notice .*($1)" <<< "$said" ||
+		check_say "the doctor: $said" || return
 	doctor_agrees ok "$1" 1
 }
 
