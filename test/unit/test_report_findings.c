@@ -127,9 +127,10 @@ static void test_snapshots(void)
 	const struct report from = { .is_quorate = true, .snapshot_count = 1,
 				     .snapshot = &snapshot };
 
-	for (snapshot.health = SNAPSHOT_HEALTH_FILLING; snapshot.health < SNAPSHOT_HEALTH_COUNT;
-	     snapshot.health++)
-		raises(&from, cases[snapshot.health].id, 0, cases[snapshot.health].words);
+	for (size_t health = SNAPSHOT_HEALTH_FILLING; health < SNAPSHOT_HEALTH_COUNT; health++) {
+		snapshot.health = health;
+		raises(&from, cases[health].id, 0, cases[health].words);
+	}
 }
 
 static void test_alarms(void)

@@ -44,11 +44,9 @@ struct notify_peer {
 };
 
 #define EACH_TRACKED(item, notifier) \
-	for (struct dm_list *item##_at = (notifier)->findings.n, *item##_next; \
-	     item##_next = item##_at->n, item##_at != &(notifier)->findings; \
-	     item##_at = item##_next) \
-		for (auto (item) = dm_list_item(item##_at, struct tracked_finding); (item); \
-		     (item) = NULL)
+	for (auto (item) = dm_list_item((notifier)->findings.n, struct tracked_finding); \
+	     &(item)->list != &(notifier)->findings; \
+	     (item) = dm_list_item((item)->list.n, struct tracked_finding))
 
 /* Returns a new last element of a counted array on the heap. */
 #define GROW(owner, array) \
@@ -77,13 +75,20 @@ static struct tracked_finding *finding_get(struct notifier *notifier, const char
 	return finding;
 }
 
-static void finding_forget(struct notifier *notifier, struct tracked_finding *finding)
+/* Frees those that are neither in the ledger nor remembered, or with @is_all every one. */
+static void findings_forget(struct notifier *notifier, bool is_all)
 {
-	dm_hash_remove(notifier->finding_by_key, finding->key);
-	dm_list_del(&finding->list);
-	json_decref(finding->entry.open.doc);
-	json_decref(finding->seen.problem.doc);
-	free(finding);
+	struct tracked_finding *finding, *next;
+
+	dm_list_iterate_items_safe(finding, next, &notifier->findings) {
+		if (!is_all && (finding->entry.open.doc || finding->seen.last_ms))
+			continue;
+		dm_hash_remove(notifier->finding_by_key, finding->key);
+		dm_list_del(&finding->list);
+		json_decref(finding->entry.open.doc);
+		json_decref(finding->seen.problem.doc);
+		free(finding);
+	}
 }
 
 static void wording_hold(struct wording *held, const struct wording *wording)
@@ -170,8 +175,7 @@ void notifier_free(struct notifier *notifier)
 {
 	if (!notifier->finding_by_key)
 		return;
-	EACH_TRACKED(finding, notifier)
-		finding_forget(notifier, finding);
+	findings_forget(notifier, true);
 	dm_hash_destroy(notifier->finding_by_key);
 	free(notifier->peer);
 	*notifier = (struct notifier){};
@@ -309,8 +313,6 @@ static void findings_update(struct notifier *notifier, const struct notify_round
 							  notifier->delay_ms);
 			finding->is_absent = true;
 		}
-		if (!finding->entry.open.doc && !finding->seen.last_ms)
-			finding_forget(notifier, finding);
 	}
 	notifier->round_ms = now_ms;
 }
@@ -426,6 +428,7 @@ struct changes notifier_decide(struct notifier *notifier, const struct notify_ro
 
 	findings_update(notifier, round);
 	changes = changes_due(notifier, is_complete(round));
+	findings_forget(notifier, false);
 	if (!changes.change_count)
 		notifier->failures = 0;
 	notifier->is_ready = !notifier->failures || round->now_ms >= notifier->retry_ms;
