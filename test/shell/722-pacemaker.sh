@@ -70,5 +70,6 @@ fs_verify
 no_action_failed
 [ "$(grep -c 'fenced node' "$RIG_DIR/log/fence")" = 1 ] || die "another node was fenced"
 on 1 'crm resource stop data-clone && crm_resource --wait'
-on 1 'vgchange --lock-start vg && lvchange -aly vg/data && fsck.gfs2 -n /dev/vg/data'
+on 1 'vgchange --lock-start vg && lvchange -aly vg/data'
+gfs2_fsck 1
 check_legs vg/data

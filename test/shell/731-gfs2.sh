@@ -17,6 +17,6 @@ fs_grow() {
 	on 1 gfs2_grow /mnt
 	gfs2_counts_add 1 2 3	# for df
 }
-fs_check() { on 1 fsck.gfs2 -n /dev/vg/data; }
+fs_check() { gfs2_fsck 1; }
 
 fs_story

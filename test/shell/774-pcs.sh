@@ -289,7 +289,8 @@ on 2 pcs resource disable db-fs files-fs
 settle
 pg_load_end
 no_action_failed
-on 2 "fsck.gfs2 -n /dev/vg/data && e2fsck -fn /dev/$pg_lv"
+gfs2_fsck 2
+on 2 e2fsck -fn "/dev/$pg_lv"
 for lv in vg/data $pg_lv; do check_legs "$lv" 2; done
 
 # For the hand-over to plain LVM, on node 1.

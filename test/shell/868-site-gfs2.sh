@@ -39,7 +39,7 @@ site_outage 2 b
 fs_stop 1 2
 fs_verify
 on_all umount /mnt
-on 1 fsck.gfs2 -n /dev/vg/data
+gfs2_fsck 1
 wait_sync vg/data
 check_legs vg/data
 wait_for 60 "clean metadata" metadata_is_clean

@@ -76,6 +76,7 @@ fs_verify
 	die "an action of Pacemaker has failed"
 wait_sync vg/data
 on 1 'crm resource stop data-clone && crm_resource --wait'
-on 1 'vgchange --lock-start vg && lvchange -aly vg/data && fsck.gfs2 -n /dev/vg/data'
+on 1 'vgchange --lock-start vg && lvchange -aly vg/data'
+gfs2_fsck 1
 check_legs vg/data
 wait_for 60 "clean metadata" metadata_is_clean

@@ -12,7 +12,7 @@
 . "$RIG_SRC/test/shell/lib/sample.sh"
 
 fs_mount() { on "$1" mount -t gfs2 -o noatime,statfs_quantum=$gfs2_quantum_s /dev/vg/data /mnt; }
-fs_check() { on 1 fsck.gfs2 -n /dev/vg/data; }
+fs_check() { gfs2_fsck 1; }
 
 degraded_check() {
 	legs_wait "$(without "$array")"

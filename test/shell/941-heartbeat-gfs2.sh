@@ -10,6 +10,6 @@
 fs_make() { on 1 mkfs.gfs2 -q -O -p lock_dlm -t rig:data -j 3 -J 8 -r 32 /dev/vg/data; }
 fs_mount() { on "$1" mount -t gfs2 -o "noatime,statfs_quantum=$gfs2_quantum_s" /dev/vg/data /mnt; }
 fs_recovered() { gfs2_replayed && on_all dmesg --clear; }
-fs_check() { on 1 fsck.gfs2 -n /dev/vg/data; }
+fs_check() { gfs2_fsck 1; }
 
 failures_story

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
-# Keeps a fault of GFS2 out of a test in which a node dies, so that fsck need forgive nothing. On
+# Keeps a fault of GFS2 out of a test in which a node dies, so that fsck finds no wrong sum. On
 # any disk, in Linux 6.1 (fs/gfs2/recovery.c, update_statfs_inode()):
 #
 #   n1 replays the journal of n3, and adds n3's counts of free blocks and inodes to the statfs file.
@@ -32,4 +32,23 @@ gfs2_replayer() {
 gfs2_replayed() {
 	wait_for 60 "the replay of a journal" gfs2_replayer || return
 	gfs2_counts_add "$(gfs2_replayer)"
+}
+
+# A node that dies after an unlink leaves the inode for a later allocation to reclaim, and fsck
+# counts it as free. Passes only if such inodes explain all that fsck has said on stdin.
+gfs2_has_only_unlinked() {
+	awk '/bitmap says 2 \(other\) but FSCK saw 0 \(free\)$/ { unlinked++; next }
+		/^dinodes:/ { surplus = $2 - surplus; next }
+		/^(Initializing|Validating|Level 1|\(level 1 passed|Starting|Reconciling)/ { next }
+		/ complete|statfs|^(blocks|free):|^$|left inconsistent$|count inconsistent:/ { next }
+		{ other++ }
+		END { exit !unlinked || other || surplus != -unlinked }'
+}
+
+# gfs2_fsck NODE: checks vg/data after a node's death.
+gfs2_fsck() {
+	local said status=0
+	said=$(on "$1" fsck.gfs2 -n /dev/vg/data 2>&1) || status=$?
+	echo "$said"
+	[ $status = 0 ] || gfs2_has_only_unlinked <<< "$said"
 }

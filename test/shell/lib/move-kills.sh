@@ -120,6 +120,6 @@ move_kills() { # move_kills [PATTERN of cells to leave out]
 	fs_stop 1 2 3
 	fs_verify
 	on_all umount /mnt
-	on 1 fsck.gfs2 -n /dev/vg/data
+	gfs2_fsck 1
 	check_gfs2
 }
