@@ -13,7 +13,7 @@
  *
  * A device gets only the module's bios and pages, and only its worker may block on it. A request is
  * abandoned only if its leg has been dropped, and clvmd has taken the hold of its device; or if it
- * is an overdue read that serves no mirror.
+ * is an overdue read that has to end before that (guard_is_early_read()).
  *
  * cmk_mutex protects all that a device's lock does not. Times are in ticks of the timer, so a
  * paused machine finds nothing overdue.
@@ -90,6 +90,7 @@ struct guard {
 	const struct block_device *bdev;	/* likewise */
 	u32 deadline_s;
 	bool is_dropped;
+	bool is_failed_log;		/* a log copy whose leg this node has reported */
 	unsigned long written_at;	/* when it was last found not dropped */
 	unsigned long known_at;		/* until when its mirror has followed the cluster */
 	bool was_current;		/* at that time */
@@ -144,7 +145,7 @@ struct bio *guard_queue_peek(struct guard_queue *queue);	/* NULL if none is due 
 struct bio *guard_queue_pop(struct guard_queue *queue);		/* what the last peek has found */
 void guard_queue_lengthy_ended(struct guard_queue *queue);
 void guard_queue_take_cut_off(struct guard_queue *queue, struct bio_list *taken);
-void guard_queue_take_unused_reads(struct guard_queue *queue, struct bio_list *taken);
+void guard_queue_take_early_reads(struct guard_queue *queue, struct bio_list *taken);
 
 /* ---- guard_io.c ---- */
 int guard_io_init(void);	/* once for the module; 0 or -ENOMEM */
@@ -206,13 +207,16 @@ static inline bool guard_is_overdue(const struct guard_device *device)
 }
 
 /*
- * A read of a guard that no table maps. The checks before a mirror starts make such reads. They
- * change nothing, so they need no hold.
+ * Reads change nothing, so they need no hold. These cannot wait for the leg to be dropped: the
+ * checks of a guard that no table maps yet, and the log reads of a restarted cmirrord, without
+ * which the cluster cannot drop anything.
  */
-static inline bool guard_is_unused_read(struct bio *origin)
+static inline bool guard_is_early_read(struct bio *origin)
 {
+	const struct guard *guard = guard_io_of(origin)->guard;
+
 	return bio_op(origin) == REQ_OP_READ &&
-	       !READ_ONCE(guard_io_of(origin)->guard->bdev->bd_holder);
+	       (guard->is_failed_log || !READ_ONCE(guard->bdev->bd_holder));
 }
 
 /* The guard of @request, if that was sent before its leg could have returned. Otherwise NULL. */

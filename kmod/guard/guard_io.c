@@ -365,7 +365,7 @@ static void submitted_take(struct guard_device *device, struct bio_list *failed)
 		if (device->is_held && guard_if_dropped(request)) {
 			request->is_abandoned = true;
 			device->abandoned++;
-		} else if (!guard_is_overdue(device) || !guard_is_unused_read(origin)) {
+		} else if (!guard_is_overdue(device) || !guard_is_early_read(origin)) {
 			continue;
 		}
 		if (op_is_write(bio_op(origin)))
@@ -383,7 +383,7 @@ void guard_release(struct guard_device *device)
 	spin_lock_irq(&device->lock);
 	guard_queue_take_cut_off(&device->queue, &failed);
 	if (guard_is_overdue(device))
-		guard_queue_take_unused_reads(&device->queue, &failed);
+		guard_queue_take_early_reads(&device->queue, &failed);
 	submitted_take(device, &failed);
 	spin_unlock_irq(&device->lock);
 	wake_up_all(&device->queue.turn);

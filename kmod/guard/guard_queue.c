@@ -180,7 +180,7 @@ void guard_queue_take_cut_off(struct guard_queue *queue, struct bio_list *taken)
 	flows_take(&queue->parked, is_cut_off, taken);
 }
 
-void guard_queue_take_unused_reads(struct guard_queue *queue, struct bio_list *taken)
+void guard_queue_take_early_reads(struct guard_queue *queue, struct bio_list *taken)
 {
-	flows_take(&queue->flows, guard_is_unused_read, taken);
+	flows_take(&queue->flows, guard_is_early_read, taken);
 }

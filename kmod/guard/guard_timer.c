@@ -117,6 +117,8 @@ static void guard_survey(const struct cmk_log *log, u32 leg, struct guard *guard
 	delays->given_up |= guard->is_given_up ? leg : 0;
 	if (cmk_written(log))
 		guard->is_dropped = !(cmk_written(log) & leg);
+	if (log->states.failed & leg && cmk_is_log_device(log, guard->dev))
+		guard->is_failed_log = true;
 	if (follows_cluster(log)) {
 		guard->known_at = guard_ticks;
 		guard->was_current = cmk_writable(log) & log->states.readable & leg;
@@ -222,8 +224,10 @@ void guard_review(void)
 	had_devices = !list_empty(&guard_devices);
 	list_for_each_entry(device, &guard_devices, list)
 		age_update(device);
-	hash_for_each(guard_table, bucket, guard, by_dev)
+	hash_for_each(guard_table, bucket, guard, by_dev) {
 		guard->is_dropped = false;
+		guard->is_failed_log = false;
+	}
 	list_for_each_entry(log, &cmk_logs, list)
 		mirror_review(log);
 	hash_for_each(guard_table, bucket, guard, by_dev) {

@@ -58,16 +58,15 @@ void cml_own_ask(struct cml *log)
 }
 
 /*
- * Hazard L7: nothing of ours may land after the lock has gone. But for what every member does
- * without it, if we have only handed over: on a busy mirror the slot's pages are never all at rest,
- * and a test may hang on the very leg that the next coordinator has to drop.
+ * Hazard L7: no write to a shared area may land after the lock has gone. No other request may keep
+ * the lock, because it could hang on the very leg that the next coordinator has to drop. A member
+ * writes its own slot without the lock, and does not leave before those writes have ended.
  */
 static bool is_covered(const struct cml *log, const struct cml_io *io)
 {
-	bool is_own = io->kind == CML_IO_SLOT || io->kind == CML_IO_SLOT_READ ||
-		      io->kind == CML_IO_PROBE || io->kind == CML_IO_TEST;
-
-	return io->is_used && !(is_own && cml_is_whole(log) && log->leave.step == CML_LEAVE_NONE);
+	if (!io->is_used || !io->is_write || io->kind == CML_IO_TEST)
+		return false;
+	return io->kind != CML_IO_SLOT || !cml_is_whole(log);
 }
 
 bool cml_own_covers_io(const struct cml *log)

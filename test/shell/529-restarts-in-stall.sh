@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# With a deadline, commands start, a node boots, and clvmd restarts, while an array hangs. A VG that
-# lies wholly on a hung array does not stop the commands for this one.
+# With a deadline, commands start, a node boots, and daemons restart, while an array hangs. A VG
+# that lies wholly on a hung array does not stop the commands for this one.
 # long
 # subjects: arrays module stalls
 # rig: pair-arrays --script-time 600
@@ -23,6 +23,16 @@ hidden_wait 1
 soon 1 lvs vg
 array_continue c 1
 wait_for 30 "its return" on 1 vgremove -qq scratch
+
+echo "== cmirrord restarts before the deadline, and reads the log copy that hangs"
+daemon_kill 1
+array_hang a
+daemon_start 1
+bg 1 write "$(block_write restart 3)"
+bg_wait write $((deadline_s + 15))
+array_continue a
+legs_wait 'current current'
+metadata_healed_wait
 
 echo "== commands that start before the monitor has noticed the stall"
 stall='dmsetup suspend --noflush --nolockfs under-b'

@@ -633,6 +633,29 @@ static bool stall_in_change(struct sim *s, uint32_t leg)
 	return pause_s(s, sim_between(s, 5, 40));
 }
 
+/* The stall begins as the role of the coordinator moves, or as a cmirrord restarts. */
+static bool stall_in_transition(struct sim *s, uint32_t leg)
+{
+	struct sim_node *nd = &s->node[sim_rand(s, s->node_count)];
+	uint32_t staying = ALL_NODES;
+
+	s->degraded->has_deadline = true;
+	s->degraded->needless_copies = 0;
+	if (!pause_s(s, 1))
+		return false;
+	/* A restart needs buffers beside those that hang (doc/internals/deadline.md). */
+	if (s->cfg.pool_pages && sim_chance(s, 2)) {
+		daemon_restart(nd, sim_rand(s, US_S));
+	} else {
+		nd->wants_active = false;
+		staying &= ~(1u << nd->nr);
+	}
+	if (!sim_run_until(s, s->now_us + sim_rand(s, sim_chance(s, 2) ? 2 * US_S : 50 * US_MS)))
+		return false;
+	array_stall(s, leg, ALL_NODES);
+	return await(s, staying, &drops, leg_bit(leg)) && await(s, staying, &writes, s->now_us);
+}
+
 static bool stall_script(struct sim *s, uint32_t leg)
 {
 	bool has_log_guards = s->opts.client == SIM_TARGET && !s->opts.is_core;
@@ -641,6 +664,8 @@ static bool stall_script(struct sim *s, uint32_t leg)
 		return stall_and_leave(s, leg);
 	if (has_log_guards && sim_chance(s, 3))
 		return stall_in_change(s, leg);
+	if (has_log_guards && sim_chance(s, 3))
+		return stall_in_transition(s, leg);
 	return sim_chance(s, 12) ? stall_everywhere(s) : stall_one(s, leg);
 }
 

@@ -164,6 +164,16 @@ static void between_tables_review(struct sim_node *nd, uint32_t leg)
 		requests_abandon(nd, leg, UNDROPPED);
 }
 
+/* A restarted cmirrord must read the log before it can report the leg. */
+static void log_reads_abandon(struct sim_node *nd, uint32_t leg)
+{
+	struct sim *s = nd->s;
+
+	for (struct sim_dio *d = s->dio; d < s->dio + SIM_DIOS; d++)
+		if (d->is_used && d->is_kept && d->node == nd->nr && d->leg == leg && !d->is_write)
+			sim_disk_continue(s, d, true);
+}
+
 static void guard_review(struct sim_mirror *m, uint32_t leg)
 {
 	struct sim_node *nd = m->nd;
@@ -182,6 +192,8 @@ static void guard_review(struct sim_mirror *m, uint32_t leg)
 			test_overtakes(s, leg);
 		module_legs_failed(m, leg_bit(leg));
 	}
+	if (s->now_us > guard->prompt_us + DEADLINE_US && (m->km.failed_legs & leg_bit(leg)))
+		log_reads_abandon(nd, leg);
 	if (kept_settle(nd, leg, KEEP) &&
 	    (!(m->km.legs.written & leg_bit(leg)) || sim_mutant(s, MUT_ABANDON_UNDROPPED, 1)))
 		requests_abandon(nd, leg, nd->legs.states.gen);

@@ -40,7 +40,8 @@ gfs2_has_only_unlinked() {
 	awk '/bitmap says 2 \(other\) but FSCK saw 0 \(free\)$/ { unlinked++; next }
 		/^dinodes:/ { surplus = $2 - surplus; next }
 		/^(Initializing|Validating|Level 1|\(level 1 passed|Starting|Reconciling)/ { next }
-		/ complete|statfs|^(blocks|free):|^$|left inconsistent$|count inconsistent:/ { next }
+		/ complete|statfs|^(blocks|free):|^$/ { next }
+		/left inconsistent$|count inconsistent:/ { next }
 		{ other++ }
 		END { exit !unlinked || other || surplus != -unlinked }'
 }
