@@ -7,6 +7,7 @@
 # rig: pair-arrays --script-time 600
 . "$RIG_SRC/test/shell/lib/outage.sh"
 . "$RIG_SRC/test/shell/lib/stalls.sh"
+. "$RIG_SRC/test/shell/lib/faults.sh"
 
 outage_mirror 8M
 array_create c
