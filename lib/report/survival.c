@@ -60,10 +60,19 @@ static bool keeps_metadata(const struct aftermath *after, size_t vg)
 	return false;
 }
 
+/* What keeps LVM from running a command on the VG. */
+static uint32_t command_causes(const struct aftermath *after, size_t vg)
+{
+	return (after->has_quorum ? 0 : CAUSE_BIT(NO_QUORUM)) |
+	       (keeps_metadata(after, vg) ? 0 : CAUSE_BIT(NO_METADATA)) |
+	       (after->is_lvm_hung ? CAUSE_BIT(QUEUEING) : 0);
+}
+
 struct remains {
 	size_t present, current, usable;	/* parts with data; each implies the one before */
 	bool has_log, has_current_log;
 	bool has_loss, is_queued;
+	bool has_new_loss;	/* of a part that is still written */
 	bool has_unseen_log;	/* on which the mirror may have continued */
 };
 
@@ -88,6 +97,7 @@ static void part_count(const struct aftermath *after, const struct survival_part
 	left->has_current_log |= part->has_log && is_usable && is_written;
 	left->has_unseen_log |= part->has_log && !is_present && is_written;
 	left->has_loss |= !is_usable;
+	left->has_new_loss |= !is_usable && is_written;
 }
 
 /* For a start, this follows legs_admit(). */
@@ -96,8 +106,11 @@ static uint32_t mirror_causes(const struct aftermath *after, const struct surviv
 {
 	uint32_t causes = 0;
 
-	if (lv->has_core_log && (is_running || !left->has_log))
-		return is_running ? 0 : CAUSE_BIT(FIRST_LEG);
+	/* With a core log, writes wait until the metadata marks the leg as stale. */
+	if (lv->has_core_log && is_running)
+		return left->has_new_loss ? command_causes(after, lv->vg) : 0;
+	if (lv->has_core_log && !left->has_log)
+		return CAUSE_BIT(FIRST_LEG);
 	if (!left->has_current_log)
 		return left->has_log && !is_running ? CAUSE_BIT(STALE_LOG) : CAUSE_BIT(NO_LOG);
 	if (is_running)
@@ -129,14 +142,6 @@ static uint32_t set_causes(const struct aftermath *after, const struct survival_
 	if (left.usable < set->needed)
 		return causes | CAUSE_BIT(CUT_OFF);
 	return causes | (lv->is_mirror ? mirror_causes(after, lv, &left, users) : 0);
-}
-
-/* What keeps LVM from running a command on the VG. */
-static uint32_t command_causes(const struct aftermath *after, size_t vg)
-{
-	return (after->has_quorum ? 0 : CAUSE_BIT(NO_QUORUM)) |
-	       (keeps_metadata(after, vg) ? 0 : CAUSE_BIT(NO_METADATA)) |
-	       (after->is_lvm_hung ? CAUSE_BIT(QUEUEING) : 0);
 }
 
 static uint32_t lv_causes(const struct aftermath *after, const struct survival_lv *lv)

@@ -91,7 +91,9 @@ for n in 1 2; do
 done
 on 1 cmirrorctl status
 ctl_picture degraded 1 status
-ctl_says 1 1 "^problem +mirrors +vg/data: leg 1 $b has failed" doctor
+# Once node 2 has probed the array, one problem stands for all its legs.
+wait_for 30 'the array in the view' on 1 "cmirrorctl health --cluster | grep 'unreachable from n2'"
+ctl_says 1 1 "^problem +vgs +array $b: unreachable from n2; affects 1 mirror" doctor
 on 1 cmirrorctl dump --json | jq -e '.logs[0].legs_conditions == "current failed"'
 wait_for 10 'both signals' has_signalled "LegFailed M vg/data 2 n2"
 has_signalled "$changed 1 failed"

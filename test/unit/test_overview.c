@@ -591,6 +591,17 @@ static void test_lost_store(void)
 	predicts("@east C", "no-copy queueing");
 }
 
+/* Likewise, the writes to a mirror with a core log wait for the stale mark. */
+static void test_core_log_loses_leg(void)
+{
+	voting_cluster();
+	set_all("mirrors.0", "{'core_log':true}");
+	predicts("@east", "-");
+	set_all("vgs.V.pvs.B", "{'lacks_metadata':true}");
+	predicts("@east", "no-metadata");
+	predicts("@west", "-");
+}
+
 static void test_busy_nodes(void)
 {
 	voting_cluster();
@@ -892,6 +903,7 @@ int main(void)
 	test_reported_arrays();
 	test_survival();
 	test_lost_store();
+	test_core_log_loses_leg();
 	OK(types_vary(answers) > 500, "no value of the wrong type harms a prediction");
 	test_damage();
 	test_setup();
