@@ -159,6 +159,11 @@ static int ctr_from(const struct ctl_req *req, struct kabi_ctr *ctr, struct cm_e
 	}
 	if (kabi_ctr_parse(line, ctr, err))
 		return -EINVAL;
+	if (ctr->dev[0] && !ctr->legs.set.logs) {
+		cm_err_set(err, "the request names no log copy: restart clvmd if it is older than "
+			   "cmirrord");
+		return -EINVAL;
+	}
 	if (ctr->region_count > DISK_REGIONS_MAX) {
 		cm_err_set(err, "%llu regions are too many: use a larger region size",
 			   (unsigned long long)ctr->region_count);

@@ -14,6 +14,7 @@ geometry="len_sect=32768 region_size_sect=1024"
 pre=$(preflight_of cmt-121 "$(majmin $log)")
 
 answers "$pre $geometry" ok
+answers "preflight uuid=cmt-121 logdev=$(majmin $log) $geometry" "error -22 *no log copy*"
 answers "$pre $geometry legs=0123456789abcdef" ok
 answers "$pre len_sect=32768 region_size_sect=1000" "error -22 *power of two*"
 answers "$pre len_sect=999999999999 region_size_sect=2" "error -7 *larger region size*"
