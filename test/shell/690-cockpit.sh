@@ -274,6 +274,8 @@ many_mirrors() {
 
 thirty_mirrors() {
 	browser_type '#filter' "$(printf '\ue009a\ue000\ue003')"
+	browser_click '#mirrors [data-expand]'
+	count_is '#mirrors tbody tr' 10
 	on 1 vgchange -an vg
 	mirrors_in_sync=1 mirrors_generate 30
 	on 1 vgchange -ay vg
