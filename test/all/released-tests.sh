@@ -23,7 +23,7 @@ printf '#!/bin/bash\nexec %q "$@"\n' "$top/scripts/kernel-tree" > "$work/scripts
 # Scripts for log format 1 are left out, because it no longer runs.
 all_shell_run=$work/test/shell/run
 if [ $# = 0 ]; then
-	scripts=$("$all_shell_run" -n @commands @dbus 121 '70[1-3]') || exit 1
+	scripts=$("$all_shell_run" -n @commands @dbus '70[1-3]') || exit 1
 	for script in $scripts; do
 		grep -q '^log_format 1' "$script" || set -- "$@" "$(basename "$script" .sh)"
 	done

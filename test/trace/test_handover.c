@@ -211,6 +211,20 @@ static const char late_write[] =
 	DO("land 2")
 	IS("roles 1", "1 coordinator 1");
 
+/* A superblock for a joiner hangs, and then the coordinator's path fails (L7). */
+static const char write_keeps_lock[] =
+	"nosync\n"
+	ACTIVE_2_JOIN_3
+	"hang 1\n"
+	LOG_1_FAILS
+	"> 1 send LOG_HEALTH\n"
+	"deliver\n"
+	"> 1 send HANDOVER\n"
+	"deliver\n"
+	"> 2 own\n"
+	"land 1\n"
+	"> 1 disown\n";
+
 int main(void)
 {
 	trace_play("a coordinator whose log fails hands over", log_fails);
@@ -223,5 +237,6 @@ int main(void)
 	trace_play("the lock does not wait for marks", busy);
 	trace_play("not while anything is out of sync", lower_waits);
 	trace_play("or a late write would keep the lock from the commit", late_write);
+	trace_play("the lock waits for a write to a shared area", write_keeps_lock);
 	return tap_done();
 }
