@@ -654,7 +654,8 @@ void cml_io_write(struct cml *log, struct cml_io *io, uint64_t off);
 void cml_io_done(struct cml *log, uint64_t id, int result);
 void cml_io_timer(struct cml *log);
 void cml_io_pump(struct cml *log); /* completes writes whose failed copies no longer count */
-bool cml_io_has_write(const struct cml *log); /* late or not, but no test */
+bool cml_io_changes_log(const struct cml_io *io); /* a write, late or not, but no test */
+bool cml_io_has_write(const struct cml *log); /* of that kind */
 bool cml_io_has(const struct cml *log, enum cml_io_kind kind); /* that is not late */
 /* The log copies on which a late write may still land. */
 uint32_t cml_io_late_copies(const struct cml *log);

@@ -127,10 +127,15 @@ uint32_t cml_io_busy(const struct cml *log)
 	return log->io_busy;
 }
 
+bool cml_io_changes_log(const struct cml_io *io)
+{
+	return io->is_used && io->is_write && io->kind != CML_IO_TEST;
+}
+
 bool cml_io_has_write(const struct cml *log)
 {
 	for (uint32_t i = 0; i < CML_IO_MAX; i++)
-		if (log->io[i].is_used && log->io[i].is_write && log->io[i].kind != CML_IO_TEST)
+		if (cml_io_changes_log(&log->io[i]))
 			return true;
 	return false;
 }

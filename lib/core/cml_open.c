@@ -64,9 +64,7 @@ void cml_own_ask(struct cml *log)
  */
 static bool is_covered(const struct cml *log, const struct cml_io *io)
 {
-	if (!io->is_used || !io->is_write || io->kind == CML_IO_TEST)
-		return false;
-	return io->kind != CML_IO_SLOT || !cml_is_whole(log);
+	return cml_io_changes_log(io) && (io->kind != CML_IO_SLOT || !cml_is_whole(log));
 }
 
 bool cml_own_covers_io(const struct cml *log)
