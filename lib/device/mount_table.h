@@ -12,6 +12,7 @@
 #include "base/file.h"
 
 #define MOUNT_TABLE	"/proc/self/mountinfo"
+#define FSTAB		"/etc/fstab"
 #define SWAP_TABLE	"/proc/swaps"
 
 /* The strings are never NULL, and are valid until the loop ends. */

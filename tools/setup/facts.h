@@ -39,6 +39,7 @@
 #define CM_SETUP_FACTS_H
 
 #include "lib/daemon/paths.h"
+#include "lib/device/mount_table.h"
 #include "lib/report/facts/node_facts.h"
 #include "lib/report/overview/doc.h"
 #include "tools/setup/text.h"
@@ -52,7 +53,6 @@
 #define NVME_RULES	"/etc/udev/rules.d/90-cmirror-nvme.rules"
 #define MULTIPATH_CONFS	"/etc/multipath/conf.d/cmirror-"	/* then the VG, and ".conf" */
 #define PLAN_DIR	CM_SYSCONF_DIR "/cmirror"	/* it has a file VG.plan for each VG */
-#define FSTAB		"/etc/fstab"
 /* Exists from a change of cmirror.conf until the daemons have restarted. */
 #define RESTART_FLAG	CM_RUN_DIR "/setup-restart"
 

@@ -12,8 +12,7 @@
 #include "lib/metadata/mir.h"
 #include "lib/report/collect/collect.h"
 
-#define FSTAB_FILE	"/etc/fstab"
-#define DEPTH_MAX	8U	/* of devices on devices */
+#define DEPTH_MAX 8U	/* of devices on devices */
 
 static bool has_layer(const char *dir, const char *layer)
 {
@@ -86,7 +85,7 @@ int devices_facts_read(struct node_facts *facts, struct cm_errmsg *)
 		*APPEND_TO(devices, mirror) = mirror;
 	}
 	uses_add(devices, USE_MOUNT, MOUNT_TABLE);
-	uses_add(devices, USE_FSTAB, FSTAB_FILE);
+	uses_add(devices, USE_FSTAB, FSTAB);
 	uses_add(devices, USE_SWAP, SWAP_TABLE);
 	return 0;
 }
@@ -106,7 +105,7 @@ static bool is_mounted(const struct mount_entry *wanted)
 /* It does not ask for a mirror, which may be inactive just because something is wrong. */
 int fstab_facts_read(struct node_facts *facts, struct cm_errmsg *)
 {
-	MOUNT_EACH(wanted, FSTAB_FILE)
+	MOUNT_EACH(wanted, FSTAB)
 		if (is_clustered(&wanted) && is_automatic(&wanted) && !is_mounted(&wanted) &&
 		    HAS_ROOM(&facts->fstab, unmounted))
 			fact_text_set(APPEND_TO(&facts->fstab, unmounted)->text, FACT_NAME_BYTES,
