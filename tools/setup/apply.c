@@ -136,7 +136,7 @@ static void remark_add(struct remark **list, struct remark remark, const char *h
 		text_join(&(*list)->hosts, " ", host);
 }
 
-/* The doctor of 0.4.0 gives only a verdict. */
+/* A notice has the verdict of a warning, so only its severity tells them apart. */
 static void remarks_read(struct remark **list, const struct remote_job *job)
 {
 	json_auto_t *report = json_loads(text_last_line(job->output), 0, NULL);

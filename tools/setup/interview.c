@@ -196,7 +196,7 @@ static const char *array_names_ask(struct interview *in, const char *paths)
 	unsigned int nr = 0;
 
 	if (is_pair)
-		printf("Setup cannot tell their arrays, and relies on you that they are two.\n");
+		printf("Setup cannot identify their arrays. Make sure that they are different.\n");
 	TEXT_EACH_WORD(path, paths, " ") {
 		const char *name = is_pair ? text_printf("array%u", ++nr) :
 			ask(in, text_printf("A name for the array of %s", path), NULL);
