@@ -269,6 +269,12 @@ void cml_slots_guess(struct cml *log)
 			slot_guess(log, cmn->proxy.idle[i], NULL);
 }
 
+/* A first start that was given up leaves a blank log, but its record may have chosen a source. */
+static bool has_stale_leg(const struct cml *log)
+{
+	return leg_set_real(&log->legs.set) & ~log->legs.run.states.current;
+}
+
 static enum cml_open_step take_new(struct cml *log, const struct disk_sb *former, const char *why)
 {
 	struct cml_open *open = &log->open;
@@ -288,7 +294,7 @@ static enum cml_open_step take_new(struct cml *log, const struct disk_sb *former
 		cml_oos_fill(log, true); /* less its clean bits */
 		return CML_OPEN_READ_CLASSIC;
 	}
-	if (is_new && cml_is_sync_said(log)) {
+	if (is_new && cml_is_sync_said(log) && !has_stale_leg(log)) {
 		cmn_journal(log->cmn, log, CMN_LG_WARN, "log device: no header; taken as new");
 		log->sb_flags = DISK_SB_F_NOSYNC;
 		cml_oos_fill(log, false);

@@ -136,6 +136,13 @@ static const char abandoned_first_record[] =
 	IS("states 2", "failed current")
 	POWER_CUT(2, 2) DO("pin 1 1") IS("pinned 1", "refused: stale");
 
+/* The first record, which names A as the source, reaches only B. The rest of B stays blank. */
+static const char nosync_after_first_record[] =
+	"mirrored\nlegtraffic\n" START_2 "ctr 1 ...\npin 1 1 ...\n"
+	"deliver ...\nown 1 ...\ndisk 1 7 ...\ncut 1 1\nwitnessed 1 ...\ndisk 1 ...\n"
+	RETRY RETRY RETRY RETRY RETRY RETRY RETRY
+	"nosync\n" POWER_CUT(2, 1) DO("pin 1 1") IS("pinned 1", "refused: stale");
+
 #define FORCED_ON_A \
 	TWO_MODULES LOSE(1) POWER_CUT(2, 2) DO("pin 1 1 1") IS("states 1", "current failed")
 
@@ -245,6 +252,7 @@ int main(void)
 	trace_play("and by a witness of its beginning", undone_in_part_seen);
 	trace_play("a restore during the RETURN gets a full copy", restored_during_return);
 	trace_play("a witness overrules the first record of a new log", abandoned_first_record);
+	trace_play("nosync does not overrule a first record", nosync_after_first_record);
 	trace_play("dm-mirror gets a layout after the module was refused", module_refused);
 	trace_play("a flush does not cover a write that ends with its table", flush_before_suspend);
 	return tap_done();
