@@ -86,6 +86,14 @@ static void lv_reserve(struct spread *s, const struct dm_config_node *lv)
 	}
 }
 
+static bool is_leg(const struct mir *mir, const struct dm_config_node *lv)
+{
+	for (uint32_t nr = 0; nr < mir->leg_count; nr++)
+		if (mir->leg[nr].lv_name && !strcmp(lv->key, mir->leg[nr].lv_name))
+			return true;
+	return false;
+}
+
 static int space_read(struct spread *s)
 {
 	const struct mir *mir = s->edit->mir;
@@ -102,14 +110,11 @@ static int space_read(struct spread *s)
 	r = rank && s->division.pv ? 0 : -ENOMEM;
 	for (const struct dm_config_node *pv = s->edit->src.pvs->child; pv && !r; pv = pv->sib)
 		r = pv_add(s, pv, *rank++);
-	for (const struct dm_config_node *lv = s->edit->src.lvs->child; lv; lv = lv->sib) {
-		bool is_leg = false;
-
-		for (uint32_t nr = 0; nr < mir->leg_count; nr++)
-			is_leg |= !strcmp(lv->key, mir->leg[nr].lv_name);
-		if (!is_leg || s->growth)
+	if (!s->edit->src.lvs)
+		return r;
+	for (const struct dm_config_node *lv = s->edit->src.lvs->child; lv; lv = lv->sib)
+		if (s->growth || !is_leg(mir, lv))
 			lv_reserve(s, lv);
-	}
 	return r;
 }
 
@@ -366,6 +371,39 @@ int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,
 			attempt.arrays = NULL;
 		}
 	}
+}
+
+bool mir_spread_has_room(const struct vg_model *model, uint32_t legs, uint64_t extents,
+			 const struct spread_request *request)
+{
+	struct mir mir = { .leg_count = legs };
+	struct mir_edit e = { .src = model->src, .mir = &mir };
+	struct spread s = { .edit = &e, .request = request };
+	bool has_room;
+
+	mir.tag = mir_src_tags(&e.src, &e.src.vg, 1);
+	has_room = mir.tag && !space_read(&s) && domains_divide(&s, false, extents);
+	for_each_space(pv, &s)
+		bits_free(&pv->free);
+	return has_room;
+}
+
+static int policy_replace(struct mir_edit *e, const void *policy)
+{
+	for (struct dm_config_node *lv = e->lvs->child; lv; lv = lv->sib) {
+		struct dm_config_node *value = mir_edit_child(lv, "allocation_policy", true);
+		bool is_part = e->mir->has_log && !strcmp(lv->key, e->mir->log.lv_name);
+
+		if (value && (is_part || is_leg(e->mir, lv) || !strcmp(lv->key, e->mir->lv_name)))
+			value->v->v.str = policy;
+	}
+	return 0;
+}
+
+int mir_edit_policy(const char *text, const char *vg_name, const char *lv_name, const char *policy,
+		    char **out, struct cm_errmsg *err)
+{
+	return mir_edit_run(text, vg_name, lv_name, policy_replace, policy, out, err);
 }
 
 /* ---- extension ---- */

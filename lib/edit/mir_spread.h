@@ -30,6 +30,14 @@ int mir_edit_spread(const char *text, const char *vg_name, const char *lv_name,
 		    const struct spread_request *request, char **out,
 		    struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Could new legs of @extents each get separate domains? Only the PVs of @request count. */
+bool mir_spread_has_room(const struct vg_model *model, uint32_t legs, uint64_t extents,
+			 const struct spread_request *request);
+
+/* Replaces the allocation policy that LVM has given to a new mirror and its parts. */
+int mir_edit_policy(const char *text, const char *vg_name, const char *lv_name, const char *policy,
+		    char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
 struct growth {
 	uint64_t extents;	/* that each leg is to get */
 	uint32_t stripes;

@@ -34,7 +34,6 @@ static struct {
 	struct memory_disk disk[SMALL_PVS_MAX];
 	int disk_count;
 	char settings_dir[32];
-	bool has_new_mirror;		/* LVM has found room for one */
 } memory = { .settings_dir = "/tmp/cmirror-lvm-XXXXXX" };
 
 /* If this fails, only the model is available. Close it in any case. */
@@ -81,7 +80,6 @@ static inline void memory_vg_set(char *text)
 static inline void memory_vg_load(const struct small_vg *vg)
 {
 	memory.vg = *vg;
-	memory.has_new_mirror = false;
 	domains_forget();
 	memory_vg_set(small_vg_text(vg, ""));
 }
@@ -112,20 +110,19 @@ static inline int memory_vg_run(const struct args *command)
  * LVM creates no mirror without device-mapper. It allocates stripes as it does legs, so this turns
  * the stripes of a new LV into legs. Unlike legs, they cannot be on offline PVs.
  */
-static inline int memory_vg_create_mirror(const struct opts *opts)
+static inline int memory_vg_create_mirror(const struct opts *opts, bool is_anywhere)
 {
 	ARGS_AUTO words = args_of("lvcreate", "--activate=n", "--zero=n", "--name=m", "v");
 	long legs = strtol(opts_value(opts, "mirrors"), NULL, 10) + 1;
 	struct small_vg vg = memory.vg;
 
-	args_add(&words, "--stripesize=64k");
+	args_add_all(&words, "--stripesize=64k", is_anywhere ? "--alloc=anywhere" : NULL);
 	args_addf(&words, "--stripes=%ld", legs);
 	args_addf(&words, "--extents=%ld", legs * strtol(opts_value(opts, "extents"), NULL, 10));
 	if (memory_vg_run(&words) != STOCK_OK)
 		return STOCK_FAILED;
 	CM_ASSERT(small_vg_read(&vg, memory.model->text));
 	memory_vg_set(small_vg_text(&vg, "\"" MIR_TAG_NEW "\", \"" MIR_TAG_CREATING "\""));
-	memory.has_new_mirror = true;
 	return STOCK_OK;
 }
 
@@ -167,7 +164,7 @@ void metadata_end(void)
 int metadata_run(const char *, const struct args *words, const struct opts *opts)
 {
 	if (!strcmp(*words->word, "lvcreate") && args_hold(words, "--type=mirror"))
-		return memory_vg_create_mirror(opts);
+		return memory_vg_create_mirror(opts, args_hold(words, "--alloc=anywhere"));
 	return memory_vg_run(words);
 }
 

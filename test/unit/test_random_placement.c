@@ -164,10 +164,6 @@ static struct outcome largest_plan(const struct small_vg *vg, const struct reque
 	return o;
 }
 
-/*
- * LVM allocates the mirror before cmlvm corrects it. If LVM finds no room, the refusal stands, but
- * a smaller mirror can then be extended.
- */
 static struct outcome create_plan(const struct small_vg *vg, const struct request *request)
 {
 	ARGS_AUTO words = args_of("lvcreate", "--mirrorlog=mirrored", "--name=m", "v");
@@ -180,7 +176,6 @@ static struct outcome create_plan(const struct small_vg *vg, const struct reques
 	opts_parse(opt_defs_of("lvcreate"), words.word, &opts);
 	o.is_refused = new_mirror_create(&(struct new_mirror){
 		.lv = &lv, .opts = &opts, .copies = LOG_COPIES_NEEDED }) != STOCK_OK;
-	o.must_fit &= memory.has_new_mirror;
 	opts_free(&opts);
 	return o;
 }
@@ -540,6 +535,9 @@ static const struct named_case {
 	  { CREATE, 2, 10, false }, 1, ":.. :................ :...x....xx." },
 	{ "a new leg leaves the PV that LVM has filled, also without domains", PLACED,
 	  { CREATE, 2, 4, false }, 1, ":....... :. :xx...." },
+	{ "new legs are placed where LVM's allocator gives up", PLACED,
+	  { CREATE, 2, 21, false }, 1,
+	  ":......... p:...... q:.....xx. p:.......... p:. q:............" },
 	{ "the first of two further legs leaves room for the second", PLACED,
 	  { CONVERT, 3, 8, true }, 2,
 	  "r:.x...x.... :..... p:... r:00000000..... p-!:.....xx....x." },

@@ -391,14 +391,6 @@ static int exec_exclusive(const struct create *create)
 	return offline_avoiding_exec(words.word, &create->lv, create->opts);
 }
 
-static uint32_t leg_count(const struct opts *opts)
-{
-	const char *given = opts_value(opts, "mirrors");
-	long mirrors = given ? strtol(given, NULL, 10) : 1;
-
-	return mirrors > 1 && mirrors < MIR_LEGS_MAX ? (uint32_t)mirrors + 1 : 2;
-}
-
 static int mirror_create(struct create *create)
 {
 	if (lv_refuses(&create->lv, create->opts, DO_CREATE_MIRROR))
@@ -410,7 +402,7 @@ static int mirror_create(struct create *create)
 	}
 	if (!create_read(create))
 		return STOCK_INVALID;
-	if (capacity_lacks_metadata(&create->lv, leg_count(create->opts), create->opts))
+	if (capacity_lacks_metadata(&create->lv, new_mirror_leg_count(create->opts), create->opts))
 		return STOCK_FAILED;
 	if (is_for_stock(create))
 		return exec_exclusive(create);

@@ -38,6 +38,14 @@ static bool has_percentage(const struct opts *opts)
 	return strchr(opts_value(opts, "extents") ?: "", '%');
 }
 
+uint32_t new_mirror_leg_count(const struct opts *opts)
+{
+	const char *given = opts_value(opts, "mirrors");
+	long mirrors = given ? strtol(given, NULL, 10) : 1;
+
+	return mirrors > 1 && mirrors < MIR_LEGS_MAX ? (uint32_t)mirrors + 1 : 2;
+}
+
 /* ---- LVM's part ---- */
 
 static void name_row(void *lv, const char *line)
@@ -46,22 +54,44 @@ static void name_row(void *lv, const char *line)
 		(void)sscanf(line, "Logical volume \"%127[^\"]", ((struct vg_lv *)lv)->lv);
 }
 
+static int lvcreate_run(const struct new_mirror *new, bool defers_log, bool is_partial)
+{
+	char left_out[sizeof(DECIDED_HERE " mirrorlog alloc")];
+	ARGS_AUTO words = args_of("lvcreate", "--type=mirror", "--activate=n", "--zero=n", "--yes",
+				  "--wipesignatures=n", STOCK_NOT_SILENT, ("--addtag=" MIR_TAG_NEW),
+				  ("--addtag=" MIR_TAG_CREATING));
+
+	(void)snprintf(left_out, sizeof(left_out), DECIDED_HERE "%s%s",
+		       new->copies || defers_log ? " mirrorlog" : "",
+		       new->is_anywhere ? " alloc" : "");
+	opts_emit_without(new->opts, left_out, &words);
+	if (new->is_anywhere)
+		args_add(&words, "--alloc=anywhere");
+	if (defers_log)
+		args_add_all(&words, "--corelog", is_partial ? SHADOW_ABSENT_LEGS : NULL);
+	opts_emit_positional(new->opts, 0, &words);
+	return metadata_run(new->lv->vg, &words, new->opts);
+}
+
+/*
+ * LVM's allocator is greedy, and can give up although the legs fit. It may then put them anywhere,
+ * because the edit moves them apart before they hold data.
+ */
 static int allocate(struct new_mirror *new, bool defers_log, bool is_partial)
 {
 	static const char *const noise[] = { " not zeroed.", "\" created." };
 	const char *name = opts_value(new->opts, "name");
-	ARGS_AUTO words = args_of("lvcreate", "--type=mirror", "--activate=n", "--zero=n", "--yes",
-				  "--wipesignatures=n", STOCK_NOT_SILENT, ("--addtag=" MIR_TAG_NEW),
-				  ("--addtag=" MIR_TAG_CREATING));
+	bool has_room = spread_has_room(new->lv, new->opts, new_mirror_leg_count(new->opts),
+					new->copies);
 	struct lv_path path;
 	int code;
 
-	opts_emit_without(new->opts, new->copies || defers_log ? DECIDED_HERE " mirrorlog" :
-			  DECIDED_HERE, &words);
-	if (defers_log)
-		args_add_all(&words, "--corelog", is_partial ? SHADOW_ABSENT_LEGS : NULL);
-	opts_emit_positional(new->opts, 0, &words);
-	code = metadata_run(new->lv->vg, &words, new->opts);
+	new->is_anywhere = false;
+	code = lvcreate_run(new, defers_log, is_partial);
+	if (code == STOCK_FAILED && has_room) {
+		new->is_anywhere = true;
+		code = lvcreate_run(new, defers_log, is_partial);
+	}
 	stock_messages_print_except(noise, CM_ARRAY_COUNT(noise));
 	if (name && resolve_lv(name, new->lv->vg, &path))
 		memcpy(new->lv->lv, path.lv, sizeof(path.lv));
@@ -128,6 +158,8 @@ static int legs_edit(const struct new_mirror *new, struct draft *d, const struct
 	int r = draft_advance(d, spread_new(new->lv, new->opts, spread, d->text, &d->edited,
 					    &d->err));
 
+	if (!r && new->is_anywhere)
+		r = DRAFT_EDIT(d, mir_edit_policy, opts_value(new->opts, "alloc") ?: "inherit");
 	if (!r && !opts_has(new->opts, "regionsize"))
 		r = regions_set(d, log_size_region(d->mir->len_sect, d->mir->region_size_sect));
 	if (!r && mir_check_complete(d->mir, &d->err))

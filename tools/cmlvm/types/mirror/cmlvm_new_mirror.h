@@ -19,7 +19,11 @@ struct new_mirror {
 	bool is_core_log, skips_autoactivation;
 	bool may_wipe;		/* old signatures, without a question */
 	bool is_blank;		/* result: no leg has one */
+	bool is_anywhere;	/* result: LVM has found room only with that policy */
 };
+
+/* The number of legs that lvcreate's @opts ask for; 2 if LVM will refuse it. */
+uint32_t new_mirror_leg_count(const struct opts *opts);
 
 /* Returns an exit code. A failure or --test leaves nothing. */
 int new_mirror_create(struct new_mirror *new);

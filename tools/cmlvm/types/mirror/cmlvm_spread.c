@@ -20,6 +20,8 @@
 #include "tools/cmlvm/types/mirror/cmlvm_placement.h"
 #include "tools/cmlvm/types/mirror/cmlvm_policy.h"
 
+#define UNKNOWN_GROWTH	UINT32_MAX
+
 static const char *policy_of(const struct legs *legs, const struct opts *opts)
 {
 	const char *alloc = opts_has(opts, "alloc") ? opts_value(opts, "alloc") : legs->lv_alloc;
@@ -40,6 +42,23 @@ static bool leg_is_beside(const struct legs *legs, unsigned int leg, const char 
 	return false;
 }
 
+/* Only LVM knows what a percentage means, and how it rounds to stripes. */
+static uint64_t growth_estimate(const struct legs *legs, const struct opts *opts)
+{
+	const char *value = resize_size(opts);
+	uint64_t extents = strtoull(value, NULL, 10), bytes;
+
+	if (*value == '-')
+		return 0;
+	if (strchr(value, '%') || !opts_has_any(opts, "size extents"))
+		return UNKNOWN_GROWTH;
+	if (opts_has(opts, "size") && resolve_size(value, 'm', &bytes))
+		extents = howmany(bytes, legs->extent_bytes);
+	if (*value != '+')
+		extents -= MIN(extents, legs->extent_count);
+	return MIN(extents, UNKNOWN_GROWTH - 1);
+}
+
 /* ---- creation ---- */
 
 static bool legs_are_joined(const struct legs *legs)
@@ -51,20 +70,55 @@ static bool legs_are_joined(const struct legs *legs)
 	return false;
 }
 
+static bool has_sites(void)
+{
+	ARGS_AUTO sites = {};
+
+	settings_list(SITE_TAGS, &sites);
+	return sites.count;
+}
+
+/* A new mirror has the policy of its command, even if LVM has allocated it with another. */
+static bool new_has_policy(const char *vg_alloc, const struct opts *opts, const char *policy)
+{
+	const char *alloc = opts_value(opts, "alloc") ?: "inherit";
+
+	return !strcmp(strcmp(alloc, "inherit") ? alloc : vg_alloc, policy);
+}
+
+bool spread_has_room(const struct vg_lv *lv, const struct opts *opts, uint32_t legs,
+		     bool allows_missing)
+{
+	const struct args *domains = domains_load(lv->vg, opts);
+	const struct vg_model *model = metadata_model(lv->vg, opts);
+	struct spread_request request = { .allows_missing = allows_missing };
+	ARGS_AUTO named = {};
+	uint64_t extents;
+
+	if (!domains || !model || !new_has_policy(model->alloc, opts, "normal") ||
+	    (has_sites() && !domains->count) || settings_bool(SEPARATE_LOG, false) ||
+	    strtoul(opts_value(opts, "stripes") ?: "1", NULL, 10) > 1 ||
+	    resolve_unknown_pv(model, opts) || newlegs_named_pvs(lv, opts, &named) != STOCK_OK)
+		return false;
+	extents = growth_estimate(&(struct legs){ .extent_bytes = model->src.extent_sect * 512 },
+				  opts);
+	request.named.pv = (const char *const *)named.word;
+	request.named.pv_count = (uint32_t)named.count;
+	return extents && extents != UNKNOWN_GROWTH &&
+	       mir_spread_has_room(model, legs, extents, &request);
+}
+
 /*
  * Without domains or arrays, LVM's choice stands unless it joins two legs or could leave no room
  * for required log copies. It always stands if LVM has sites, which the edit does not know.
  */
 static bool may_move_legs(const struct vg_lv *lv, const struct legs *legs, const struct opts *opts)
 {
-	ARGS_AUTO sites = {};
-
-	if (has_policy(legs, opts, "anywhere"))
+	if (new_has_policy(legs->vg_alloc, opts, "anywhere"))
 		return false;
 	if (domains_load(lv->vg, opts)->count || domains_arrays())
 		return true;
-	settings_list(SITE_TAGS, &sites);
-	return !sites.count && (legs_are_joined(legs) || opts_is(opts, "mirrorlog", "mirrored") ||
+	return !has_sites() && (legs_are_joined(legs) || opts_is(opts, "mirrorlog", "mirrored") ||
 				vg_is_degraded(lv->vg, opts));
 }
 
@@ -82,7 +136,7 @@ int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_re
 		request.leaves_log_room = request.allows_missing;
 		request.arrays = domains_arrays();
 		request.avoids_log = settings_bool(SEPARATE_LOG, false);
-		request.is_contiguous = has_policy(&legs, opts, "contiguous");
+		request.is_contiguous = new_has_policy(legs.vg_alloc, opts, "contiguous");
 		r = mir_edit_spread(text, lv->vg, lv->lv, &request, edited, err);
 		/* Only declared domains limit a percentage, so LVM may have used every extent. */
 		if (r == -ENOSPC && !domains->count &&
@@ -98,7 +152,6 @@ int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_re
 /* ---- extension ---- */
 
 #define LEG_TAG		"cmirror_grow="	/* then the mirror's UUID, "_" and the number of a leg */
-#define UNKNOWN_GROWTH	UINT32_MAX
 
 static char tag_prefix[sizeof(LEG_TAG) + MIR_UUID_BYTES];
 static bool has_tags;
@@ -179,23 +232,6 @@ static enum trial extension_try(const struct extension *e, const struct opts *op
 		*extents = total / e->legs.leg_count;
 	free(found.area);
 	return result;
-}
-
-/* Only LVM knows what a percentage means, and how it rounds to stripes. */
-static uint64_t growth_estimate(const struct legs *legs, const struct opts *opts)
-{
-	const char *value = resize_size(opts);
-	uint64_t extents = strtoull(value, NULL, 10), bytes;
-
-	if (*value == '-')
-		return 0;
-	if (strchr(value, '%') || !opts_has_any(opts, "size extents"))
-		return UNKNOWN_GROWTH;
-	if (opts_has(opts, "size") && resolve_size(value, 'm', &bytes))
-		extents = howmany(bytes, legs->extent_bytes);
-	if (*value != '+')
-		extents -= MIN(extents, legs->extent_count);
-	return MIN(extents, UNKNOWN_GROWTH - 1);
 }
 
 /* LVM keeps an unstriped leg on its PV while that has room, so no trial is needed then. */

@@ -9,6 +9,13 @@
 #include "lib/edit/mir_spread.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"
 
+/*
+ * Would spread_new() find room for the mirror that @opts asks for, wherever LVM had put its legs?
+ * The answer is no for a request whose placement only LVM knows, such as a striped one.
+ */
+bool spread_has_room(const struct vg_lv *lv, const struct opts *opts, uint32_t legs,
+		     bool allows_missing);
+
 /* mir_edit_spread() of a mirror that LVM has just allocated, with the rest of @request set. */
 int spread_new(const struct vg_lv *lv, const struct opts *opts, struct spread_request request,
 	       const char *text, char **edited, struct cm_errmsg *err);
