@@ -418,7 +418,7 @@ static void learn_from_log(const struct leg_set *set, const struct legs_log_fact
 			   struct legs_choice *choice)
 {
 	struct leg_states *states = &choice->states;
-	uint32_t temporary = leg_set_temporary(set);
+	uint32_t temporary = leg_set_temporary(set), doubted = choice->doubted & states->current;
 
 	if (facts->is_import)
 		states->joining &= ~choice->added;
@@ -434,9 +434,9 @@ static void learn_from_log(const struct leg_set *set, const struct legs_log_fact
 	} else if (!choice->is_forced && may_have_run_plain(set, facts, states)) {
 		states->current &= ~set->images | leg_bit(leg_next(states->current, 0));
 	}
-	states->joining |= choice->doubted & states->current;
-	states->untracked |= choice->doubted & states->current;
-	states->current &= ~choice->doubted;
+	states->joining |= doubted;
+	states->untracked |= doubted;
+	states->current &= ~doubted;
 }
 
 enum leg_refusal legs_first_generation(const struct leg_set *set,

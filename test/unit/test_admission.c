@@ -79,6 +79,17 @@ static int start(enum log log, struct legs_survey survey)
 	return refusal ? -(int)refusal : (int)choice.states.current;
 }
 
+static void test_mark_beside_dirty_header(void)
+{
+	const struct legs_log_facts facts = { .is_import = true };
+	struct legs_choice choice;
+
+	OK(!legs_admit(&two, &(struct legs_survey){ .marked = 2 }, &choice) &&
+	   !legs_first_generation(&two, &facts, &choice) && choice.states.untracked == 2 &&
+	   leg_states_ok(&choice.states, 3),
+	   "without records, a marked leg gets a full copy also beside a dirty bitmap");
+}
+
 /* The first leg failed in generation 6. Then the second was restored to generation 3. */
 static void test_restored_successor(void)
 {
@@ -238,6 +249,7 @@ int main(void)
 	for (size_t i = 0; i < CM_ARRAY_COUNT(versions); i++)
 		IS_INT(admission_superseded_by(&visible, versions[i].seen, 2), versions[i].expected,
 		       "%s", versions[i].name);
+	test_mark_beside_dirty_header();
 	test_restored_successor();
 	test_restored_joiner();
 	test_legs_without_record();
