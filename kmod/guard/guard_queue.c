@@ -149,14 +149,22 @@ static bool is_cut_off(struct bio *bio)
 	return guard_io_of(bio)->guard->is_cut_off;
 }
 
-static bool has_only(const struct guard_flow *flow, bool (*matches)(struct bio *))
+/* The other bios keep their order. */
+static void flow_take(struct guard_flow *flow, bool (*matches)(struct bio *),
+		      struct bio_list *taken)
 {
-	struct bio *bio;
+	struct bio *bio = bio_list_get(&flow->bios), *next;
 
-	bio_list_for_each(bio, &flow->bios)
-		if (!matches(bio))
-			return false;
-	return true;
+	for (; bio; bio = next) {
+		next = bio->bi_next;
+		if (!matches(bio)) {
+			bio_list_add(&flow->bios, bio);
+			continue;
+		}
+		WRITE_ONCE(flow->taken_cost,
+			   flow->taken_cost + guard_cost_of(guard_data_bytes(bio)));
+		bio_list_add(taken, bio);
+	}
 }
 
 static void flows_take(struct list_head *flows, bool (*matches)(struct bio *),
@@ -165,12 +173,9 @@ static void flows_take(struct list_head *flows, bool (*matches)(struct bio *),
 	struct guard_flow *flow, *next;
 
 	list_for_each_entry_safe(flow, next, flows, list) {
-		if (!has_only(flow, matches))
-			continue;
-		bio_list_merge(taken, &flow->bios);
-		bio_list_init(&flow->bios);
-		WRITE_ONCE(flow->taken_cost, flow->queued_cost);
-		list_del(&flow->list);
+		flow_take(flow, matches, taken);
+		if (bio_list_empty(&flow->bios))
+			list_del(&flow->list);
 	}
 }
 

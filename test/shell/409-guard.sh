@@ -57,17 +57,30 @@ wait $!
 ((taken_kib < 32768)) || die "the stall has taken $taken_kib KiB"
 echo "$number held=0" > /proc/cmirror-guard/devices
 
-read_outlasts_deadline() {
+read_outlasts_deadline() {	# [FUNCTION]: it runs in the stall, before the read
 	until grep -q 'age=0' /proc/cmirror-guard/devices; do sleep 0.2; done
 	dmsetup suspend --nolockfs hanging
+	"${1:-true}"
 	dd if=$guarded of=/dev/null bs=4k count=1 iflag=direct 2> /dev/null &
 	until grep -qE 'age=([7-9]|[1-9][0-9])' /proc/cmirror-guard/devices; do sleep 0.2; done
 	dmsetup resume hanging
 	wait $!
 }
 ! read_outlasts_deadline || die "a read of an unused guard has waited"
+
+# Another guard takes all of the device's memory, so the write stays in the queue of this one.
+write_queue() {
+	blkdiscard -fz -l 200M /dev/mapper/busy 2> /dev/null &
+	until grep -q 'age=[1-9]' /proc/cmirror-guard/devices; do sleep 0.2; done
+	dd if=/dev/zero of=$guarded bs=4k count=1 oflag=direct conv=notrunc status=none &
+	until grep -q '^State:.D' /proc/$!/status; do sleep 0.1; done
+}
+dmsetup create busy --table '0 2097152 cmirror-guard 5 linear /dev/mapper/hanging 0'
+udevadm settle
+! read_outlasts_deadline write_queue || die "a read has waited behind a queued write"
+wait
 dmsetup create above --table "0 8 linear $guarded 0"
 read_outlasts_deadline || die "a read below another table has failed"
-dmsetup remove --retry above guarded hanging
+dmsetup remove --retry above busy guarded hanging
 modprobe -r dm-log-cmirror
 kernel_is_silent
