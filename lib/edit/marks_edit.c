@@ -44,11 +44,6 @@ int marks_edit(const char *text, const char *vg_name, const struct stale_step *f
 	       const struct stale_step *end, char **out, struct cm_errmsg *err)
 {
 	const struct step_range range = { first, end };
-	struct mir *mir = NULL;
-	int r = mir_any_from_text(text, vg_name, first->lv, &mir, err);
 
-	if (!r)
-		r = mir_edit_run_on(text, mir, steps_apply, &range, out, err);
-	mir_free(mir);
-	return r;
+	return mir_edit_run_any(text, vg_name, first->lv, steps_apply, &range, out, err);
 }

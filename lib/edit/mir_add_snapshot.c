@@ -33,22 +33,6 @@ static int cow_check(struct mir_edit *e, const struct request *request,
 	return snap_geometry_check(request->chunk_sect, e->mir->len_sect, sub.len_sect, e->src.err);
 }
 
-static void new_tag_drop(struct dm_config_node *cow)
-{
-	struct dm_config_node *tags = mir_edit_child(cow, "tags", true);
-	struct dm_config_value **at = &tags->v;
-
-	if (!tags->v->next) {
-		mir_edit_value_drop(cow, "tags");
-		return;
-	}
-	while (*at && ((*at)->type != DM_CFG_STRING || strcmp((*at)->v.str, MIR_TAG_NEW) != 0))
-		at = &(*at)->next;
-	if (*at)
-		*at = (*at)->next;
-	dm_config_value_set_format_flags(tags->v, DM_CONFIG_VALUE_FMT_COMMON_ARRAY);
-}
-
 static int segment_lv_add(struct mir_edit *e, const struct request *request)
 {
 	struct dm_config_node *lv, **end = &e->lvs->child;
@@ -87,7 +71,7 @@ static int snapshot_add(struct mir_edit *e, const void *arg)
 	if (r)
 		return r;
 	cow->key = request->name;
-	new_tag_drop(cow);
+	mir_edit_tag_drop(cow, MIR_TAG_NEW);
 	mir_edit_value_drop(cow, "lock_args");	/* the origin's lock covers it */
 	r = mir_edit_filter(e, cow, visible, false);
 	return r ? r : segment_lv_add(e, request);
@@ -97,14 +81,8 @@ int mir_edit_snapshot(const char *text, const char *vg_name, const char *origin,
 		      const char *name, uint32_t chunk_sect, char **out, struct cm_errmsg *err)
 {
 	const struct request request = { cow_lv, name, chunk_sect };
-	struct mir *mir;
-	int r = mir_any_from_text(text, vg_name, origin, &mir, err);
 
-	if (r)
-		return r;
-	r = mir_edit_run_on(text, mir, snapshot_add, &request, out, err);
-	mir_free(mir);
-	return r;
+	return mir_edit_run_any(text, vg_name, origin, snapshot_add, &request, out, err);
 }
 
 struct merge {
@@ -138,12 +116,6 @@ static int merge_flag_set(struct mir_edit *e, const void *arg)
 int mir_edit_merge(const char *text, const char *vg_name, const char *origin, const char *name,
 		   const char *tag, char **out, struct cm_errmsg *err)
 {
-	struct mir *mir;
-	int r = mir_any_from_text(text, vg_name, origin, &mir, err);
-
-	if (r)
-		return r;
-	r = mir_edit_run_on(text, mir, merge_flag_set, &(struct merge){ name, tag }, out, err);
-	mir_free(mir);
-	return r;
+	return mir_edit_run_any(text, vg_name, origin, merge_flag_set, &(struct merge){ name, tag },
+				out, err);
 }

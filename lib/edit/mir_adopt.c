@@ -26,7 +26,7 @@ static bool is_ordinary(const struct dm_config_node *lv)
 
 	for (unsigned int i = 0; i < 2; i++)
 		for (v = mir_src_list(lv, mir_edit_words[i]); v; v = v->next)
-			if (v->type != DM_CFG_STRING || !mir_edit_is_among(v->v.str, known))
+			if (v->type != DM_CFG_STRING || !mir_tags_have(known, v->v.str))
 				return false;
 	return mir_src_has_word(lv, "status", "VISIBLE");
 }
@@ -113,7 +113,7 @@ static const char *free_name(const struct mir_edit *e)
 	}
 }
 
-static int list_append(struct mir_edit *e, const char *name)
+int mir_edit_leg_list(struct mir_edit *e, const char *name)
 {
 	struct dm_config_value *leg = dm_config_create_value(e->tree);
 	struct dm_config_value *extent = dm_config_create_value(e->tree);
@@ -152,38 +152,19 @@ static int adopt_leg(struct mir_edit *e, const char *name)
 		return -ENOMEM;
 	move_behind_legs(e, lv);
 	e->leg = lv;
-	return list_append(e, lv->key);
+	return mir_edit_leg_list(e, lv->key);
 }
 
 /* `mirror_log` has its place between mirror_count and region_size. */
 int mir_edit_log_attach(struct mir_edit *e, const char *name)
 {
-	struct dm_config_node *node = dm_config_create_node(e->tree, "mirror_log");
-	struct dm_config_value *value = dm_config_create_value(e->tree);
-
-	if (!node || !value)
-		return -ENOMEM;
-	value->type = DM_CFG_STRING;
-	value->v.str = name;
-	node->v = value;
-	node->parent = e->count->parent;
-	node->sib = e->count->sib;
-	e->count->sib = node;
-	return 0;
+	return mir_edit_string_insert(e, e->count, "mirror_log", name);
 }
 
 /* That of the log which it replaces, or NULL. */
 const char *mir_edit_log_name(struct mir_edit *e)
 {
-	size_t size = strlen(e->mir->lv_name) + sizeof("_mlog");
-	char *name;
-
-	if (e->mir->has_log)
-		return e->mir->log_name;
-	name = dm_pool_alloc(e->src.mem, size);
-	if (name)
-		(void)snprintf(name, size, "%s_mlog", e->mir->lv_name);
-	return name;
+	return e->mir->has_log ? e->mir->log_name : mir_src_join(&e->src, e->mir->lv_name, "_mlog");
 }
 
 static int adopt_log(struct mir_edit *e, const char *name)

@@ -12,13 +12,6 @@
 
 const char *const mir_edit_words[2] = { "status", "flags" };
 
-bool mir_edit_is_among(const char *word, const char *const *list)
-{
-	while (*list && strcmp(word, *list))
-		list++;
-	return *list;
-}
-
 struct dm_config_node *mir_edit_child(const struct dm_config_node *node, const char *key,
 				      bool is_value)
 {
@@ -51,14 +44,26 @@ void mir_edit_log_unlink(struct mir_edit *e)
 
 struct dm_config_node *mir_edit_parse(struct mir_edit *e, const char *text)
 {
-	struct dm_config_tree *tree = dm_config_from_string(text);
-	struct dm_config_node *section;
+	CONFIG_AUTO *tree = dm_config_from_string(text);
 
-	if (!tree)
-		return NULL;
-	section = dm_config_clone_node(e->tree, tree->root, 0);
-	dm_config_destroy(tree);
-	return section;
+	return tree ? dm_config_clone_node(e->tree, tree->root, 0) : NULL;
+}
+
+int mir_edit_string_insert(struct mir_edit *e, struct dm_config_node *node, const char *key,
+			   const char *text)
+{
+	struct dm_config_node *setting = dm_config_create_node(e->tree, key);
+	struct dm_config_value *value = dm_config_create_value(e->tree);
+
+	if (!setting || !value)
+		return -ENOMEM;
+	value->type = DM_CFG_STRING;
+	value->v.str = text;
+	setting->v = value;
+	setting->parent = node->parent;
+	setting->sib = node->sib;
+	node->sib = setting;
+	return 0;
 }
 
 void mir_edit_value_drop(struct dm_config_node *from, const char *key)
@@ -80,7 +85,7 @@ int mir_edit_filter(struct mir_edit *e, struct dm_config_node *lv, const char *c
 
 		while (at && *at) {
 			if ((*at)->type != DM_CFG_STRING ||
-			    mir_edit_is_among((*at)->v.str, list) == are_kept)
+			    mir_tags_have(list, (*at)->v.str) == are_kept)
 				at = &(*at)->next;
 			else
 				*at = (*at)->next;
@@ -103,7 +108,7 @@ void mir_edit_strip(struct dm_config_node *lv)
 	struct dm_config_node **at = &lv->child;
 
 	while (*at) {
-		if (!(*at)->v || mir_edit_is_among((*at)->key, kept))
+		if (!(*at)->v || mir_tags_have(kept, (*at)->key))
 			at = &(*at)->sib;
 		else
 			*at = (*at)->sib;
@@ -152,13 +157,13 @@ int mir_edit_id_renew(struct mir_edit *e, struct dm_config_node *lv)
 /* mir_from_text() has found all of this in the same text. */
 static void find_mirror(struct mir_edit *e)
 {
-	const struct dm_config_node *mirror, *seg;
+	const struct dm_config_node *seg;
 
 	e->lvs = mir_edit_child(e->src.vg, "logical_volumes", false);
+	e->lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
 	if (e->mir->is_plain)
 		return;
-	mirror = mir_edit_child(e->lvs, e->mir->lv_name, false);
-	seg = mir_edit_child(mirror, "segment1", false);
+	seg = mir_edit_child(e->lv, "segment1", false);
 	e->leg = mir_edit_child(e->lvs, e->mir->leg[e->mir->leg_count - 1].lv_name, false);
 	e->count = mir_edit_child(seg, "mirror_count", true);
 	e->list_end = mir_edit_child(seg, "mirrors", true)->v;
@@ -169,14 +174,13 @@ static void find_mirror(struct mir_edit *e)
 /* Keys that need quotes lose them in writing: what cannot be read again is not given out. */
 static int check_text(struct mir_edit *e, const char *text)
 {
-	struct mir *mir;
+	MIR_AUTO *mir = NULL;
 	int r = mir_any_from_text(text, e->src.vg_name, e->mir->lv_name, &mir, e->src.err);
 
 	if (r) {
 		cm_err_wrap(e->src.err, "changed metadata of %s", e->mir->lv_name);
 		return r == -ENOMEM ? r : -EBADMSG;
 	}
-	mir_free(mir);
 	return 0;
 }
 
@@ -219,33 +223,33 @@ static int edit_text(struct mir_edit *e, mir_edit_fn *fn, const void *arg, char 
 	return r;
 }
 
-int mir_edit_run_on(const char *text, const struct mir *mir, mir_edit_fn *fn, const void *arg,
-		    char **out, struct cm_errmsg *err)
+static int run_on(const char *text, const struct mir *mir, mir_edit_fn *fn, const void *arg,
+		  char **out, struct cm_errmsg *err)
 {
-	struct mir_edit e = { .src = { .vg_name = mir->vg_name, .err = err }, .mir = mir };
-	int r = -ENOMEM;
+	CONFIG_AUTO *tree = metadata_parse(text);
+	struct mir_edit e = { { .vg_name = mir->vg_name, .err = err }, .tree = tree, .mir = mir };
 
 	cm_err_set(err, "out of memory");
-	e.src.mem = dm_pool_create("edit", 4096);
-	e.tree = metadata_parse(text);
-	if (e.src.mem && e.tree)
-		r = edit_text(&e, fn, arg, out);
-	if (e.tree)
-		dm_config_destroy(e.tree);
-	if (e.src.mem)
-		dm_pool_destroy(e.src.mem);
-	return r;
+	if (!tree)
+		return -ENOMEM;
+	e.src.mem = tree->mem;
+	return edit_text(&e, fn, arg, out);
 }
 
 int mir_edit_run(const char *text, const char *vg_name, const char *lv_name, mir_edit_fn *fn,
 		 const void *arg, char **out, struct cm_errmsg *err)
 {
-	struct mir *mir;
-	int r = mir_from_text(text, vg_name, lv_name, &mir, err);
+	MIR_AUTO *mir = NULL;
 
-	if (r)
-		return r;
-	r = mir_edit_run_on(text, mir, fn, arg, out, err);
-	mir_free(mir);
-	return r;
+	return mir_from_text(text, vg_name, lv_name, &mir, err) ?:
+	       run_on(text, mir, fn, arg, out, err);
+}
+
+int mir_edit_run_any(const char *text, const char *vg_name, const char *lv_name, mir_edit_fn *fn,
+		     const void *arg, char **out, struct cm_errmsg *err)
+{
+	MIR_AUTO *mir = NULL;
+
+	return mir_any_from_text(text, vg_name, lv_name, &mir, err) ?:
+	       run_on(text, mir, fn, arg, out, err);
 }

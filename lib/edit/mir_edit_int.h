@@ -14,6 +14,7 @@ struct mir_edit {
 	struct dm_config_tree *tree;
 	const struct mir *mir;		/* as it was */
 	struct dm_config_node *lvs;	/* src.lvs, to be changed */
+	struct dm_config_node *lv;	/* the section of @mir */
 	struct dm_config_node *leg;	/* the last leg so far */
 	struct dm_config_node *count;	/* mirror_count of the mirror */
 	struct dm_config_value *list_end;	/* of its list `mirrors` */
@@ -25,15 +26,13 @@ typedef int mir_edit_fn(struct mir_edit *e, const void *arg);
 /* Read @text, have @fn change it, write it, and see that it can be read again. */
 int mir_edit_run(const char *text, const char *vg_name, const char *lv_name, mir_edit_fn *fn,
 		 const void *arg, char **out, struct cm_errmsg *err) CM_MUST_CHECK;
-/* The same of @mir, which was made of @text. Of a plain one there are no leg, count, list_end. */
-int mir_edit_run_on(const char *text, const struct mir *mir, mir_edit_fn *fn, const void *arg,
-		    char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same for an LV that may be plain. It then has no leg, count or list_end. */
+int mir_edit_run_any(const char *text, const char *vg_name, const char *lv_name, mir_edit_fn *fn,
+		     const void *arg, char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* A section, or with @is_value a value, directly under @node; NULL when there is none. */
 struct dm_config_node *mir_edit_child(const struct dm_config_node *node, const char *key,
 				      bool is_value);
-/* @list ends with NULL. */
-bool mir_edit_is_among(const char *word, const char *const *list);
 /* LV @lv is none any more. */
 void mir_edit_unlink(struct mir_edit *e, const struct dm_config_node *lv);
 /* Section @from has no value @key any more, if it had one. */
@@ -59,6 +58,13 @@ void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node 
 void mir_edit_segments_take(struct dm_config_node *to, struct dm_config_node *from);
 /* mir_adopt.c: the name for the mirror's log, or NULL without memory. */
 const char *mir_edit_log_name(struct mir_edit *e);
+/* mir_adopt.c: the LV @name is listed as the mirror's last leg. 0 or -ENOMEM. */
+int mir_edit_leg_list(struct mir_edit *e, const char *name) CM_MUST_CHECK;
+
+/* Puts the setting @key with the string @text behind @node. 0 or -ENOMEM. */
+int mir_edit_string_insert(struct mir_edit *e, struct dm_config_node *node, const char *key,
+			   const char *text) CM_MUST_CHECK;
+
 /* mir_adopt.c: a mirror with a core log gets the log LV @name. 0 or -ENOMEM. */
 int mir_edit_log_attach(struct mir_edit *e, const char *name) CM_MUST_CHECK;
 /* mir_log_copies.c: the ranges with which @request names @pv: "" for all, NULL if not named. */
@@ -82,5 +88,7 @@ int mir_edit_word_set(struct mir_edit *e, struct dm_config_node *lv, const char 
 		      const char *word, bool is_wanted);
 int mir_edit_tag_add(struct mir_edit *e, struct dm_config_node *lv, const char *tag);
 void mir_edit_tag_drop(struct dm_config_node *lv, const char *tag);
+/* mir_tags.c: gives the mirror a stale mark for each data leg of the mask @legs. */
+int mir_edit_stale_tags_add(struct mir_edit *e, uint32_t legs);
 
 #endif

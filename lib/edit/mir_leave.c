@@ -122,7 +122,6 @@ static bool is_the_log(const struct mir_edit *e, const struct leaving *leaving)
 
 static int leave(struct mir_edit *e, const void *arg)
 {
-	struct dm_config_node *mirror = mir_edit_child(e->lvs, e->mir->lv_name, false);
 	struct dm_config_node *copy = NULL;	/* of the mirror as it was, for what is split off */
 	const struct leaving *leaving = arg;
 	int r = 0;
@@ -133,7 +132,7 @@ static int leave(struct mir_edit *e, const void *arg)
 		return 0;
 	}
 	if (leaving->new_lv) {
-		copy = dm_config_clone_node(e->tree, mirror, 0);
+		copy = dm_config_clone_node(e->tree, e->lv, 0);
 		r = copy ? 0 : -ENOMEM;
 	}
 	for (uint32_t i = 0; !r && i < leaving->leg_lv_count; i++) {
@@ -149,8 +148,8 @@ static int leave(struct mir_edit *e, const void *arg)
 	if (r || e->count->v->v.i > 1)
 		return r ? r : copies_leave(e, leaving);
 	mir_edit_log_unlink(e);
-	become_linear(e, mirror);
-	return marks_drop(e, mirror);
+	become_linear(e, e->lv);
+	return marks_drop(e, e->lv);
 }
 
 int mir_edit_leave(const char *text, const char *vg_name, const char *lv_name,
@@ -158,7 +157,7 @@ int mir_edit_leave(const char *text, const char *vg_name, const char *lv_name,
 		   char **out, struct cm_errmsg *err)
 {
 	struct leaving leaving = { leg_lv, leg_lv_count, new_lv };
-	struct mir *mir;
+	MIR_AUTO *mir = NULL;
 	int r;
 
 	CM_ASSERT(leg_lv_count);
@@ -166,10 +165,8 @@ int mir_edit_leave(const char *text, const char *vg_name, const char *lv_name,
 	if (r || !new_lv)
 		return r;
 	r = mir_any_from_text(*out, vg_name, new_lv, &mir, err);
-	if (!r) {
-		mir_free(mir);
+	if (!r)
 		return 0;
-	}
 	free(*out);
 	*out = NULL;
 	return r == -ENOMEM ? r : -EBADMSG;

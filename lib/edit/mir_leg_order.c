@@ -5,25 +5,11 @@
 #include "lib/edit/mir_edit_int.h"
 #include "lib/mirror/mir_legs.h"
 
-/* clvmd adds the other stale marks, and keeps the PV flagged even if the LV stays inactive. */
-static int absent_legs_tag(struct mir_edit *e)
-{
-	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
-	int r = 0;
-
-	for (uint32_t i = 0; !r && i < e->mir->leg_count; i++) {
-		const char *tag = mir_src_join(&e->src, STALE_TAG_LEG, e->mir->leg[i].uuid);
-
-		if (!mir_sub_is_complete(&e->mir->leg[i]))
-			r = tag ? mir_edit_tag_add(e, lv, tag) : -ENOMEM;
-	}
-	return r;
-}
-
 static int present_first(struct mir_edit *e, const void *unused)
 {
 	struct dm_config_value *first = mir_edit_child(e->count->parent, "mirrors", true)->v;
 	struct dm_config_value *name = first;
+	uint32_t absent = 0;
 
 	(void)unused;
 	for (const struct mir_sub *leg = e->mir->leg; name; name = name->next->next, leg++) {
@@ -33,7 +19,11 @@ static int present_first(struct mir_edit *e, const void *unused)
 		first->v.str = leg->lv_name;
 		break;
 	}
-	return absent_legs_tag(e);
+	for (uint32_t nr = 0; nr < e->mir->leg_count; nr++)
+		if (!mir_sub_is_complete(&e->mir->leg[nr]))
+			absent |= leg_bit(nr);
+	/* clvmd adds the other marks, and keeps the PV flagged even if the LV stays inactive. */
+	return mir_edit_stale_tags_add(e, absent);
 }
 
 int mir_edit_present_first(const char *text, const char *vg_name, const char *lv_name, char **out,

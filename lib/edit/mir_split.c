@@ -67,22 +67,9 @@ static int make_visible(struct mir_edit *e, struct dm_config_node *lv)
 /* lvmlockd makes a lock of any name in a VG with dlm. */
 static int lock_give(struct mir_edit *e, struct dm_config_node *lv)
 {
-	struct dm_config_node *lock, *behind = mir_edit_child(lv, "status", true);
-
 	if (strcmp(e->mir->lock_type, "dlm"))
 		return 0;
-	lock = dm_config_create_node(e->tree, "lock_args");
-	if (!lock)
-		return -ENOMEM;
-	lock->v = dm_config_create_value(e->tree);
-	if (!lock->v)
-		return -ENOMEM;
-	lock->v->type = DM_CFG_STRING;
-	lock->v->v.str = "dlm";
-	lock->parent = lv;
-	lock->sib = behind->sib;
-	behind->sib = lock;
-	return 0;
+	return mir_edit_string_insert(e, mir_edit_child(lv, "status", true), "lock_args", "dlm");
 }
 
 /* The leg itself is the LV, with the id that it has. */

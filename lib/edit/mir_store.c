@@ -14,21 +14,14 @@
 /* They have the extents of the first one, which makes mir_edit_spread() place them all. */
 static int legs_clone(struct mir_edit *e, const void *legs)
 {
-	int r = mir_edit_tag_add(e, mir_edit_child(e->lvs, e->mir->lv_name, false), MIR_TAG_NEW);
+	int r = mir_edit_tag_add(e, e->lv, MIR_TAG_NEW);
 
 	for (uint32_t nr = 1; !r && nr < *(const uint32_t *)legs; nr++) {
-		struct dm_config_value *pair = dm_pool_zalloc(e->src.mem, 2 * sizeof(*pair));
-
-		r = pair ? mir_edit_leg_clone(e, e->leg, nr) : -ENOMEM;
+		r = mir_edit_leg_clone(e, e->leg, nr);
 		if (r)
 			break;
 		e->leg = e->leg->sib;
-		pair[0] = (struct dm_config_value){ .type = DM_CFG_STRING, .v.str = e->leg->key,
-						    .next = &pair[1] };
-		pair[1].type = DM_CFG_INT;
-		e->list_end->next = pair;
-		e->list_end = &pair[1];
-		e->count->v->v.i++;
+		r = mir_edit_leg_list(e, e->leg->key);
 	}
 	return r;
 }

@@ -60,34 +60,26 @@ int mir_edit_tag_add(struct mir_edit *e, struct dm_config_node *lv, const char *
 
 static int words_set(struct mir_edit *e, const void *arg)
 {
-	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
 	int r = 0;
 
 	for (const struct lv_word *at = arg; !r && at->list; at++)
-		r = mir_edit_word_set(e, lv, at->list, at->word, at->is_wanted);
+		r = mir_edit_word_set(e, e->lv, at->list, at->word, at->is_wanted);
 	return r;
 }
 
 int mir_edit_lv_words(const char *text, const char *vg_name, const char *lv_name,
 		      const struct lv_word *words, char **out, struct cm_errmsg *err)
 {
-	struct mir *mir = NULL;
-	int r = mir_any_from_text(text, vg_name, lv_name, &mir, err);
-
-	if (!r)
-		r = mir_edit_run_on(text, mir, words_set, words, out, err);
-	mir_free(mir);
-	return r;
+	return mir_edit_run_any(text, vg_name, lv_name, words_set, words, out, err);
 }
 
 static int wanted_set(struct mir_edit *e, const void *tag)
 {
-	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
 	char old[TAG_BYTES];
 
 	(void)snprintf(old, sizeof(old), REDUNDANCY_TAG "%u", redundancy_of(e->mir).legs_wanted);
-	mir_edit_tag_drop(lv, old);
-	return mir_edit_tag_add(e, lv, tag);
+	mir_edit_tag_drop(e->lv, old);
+	return mir_edit_tag_add(e, e->lv, tag);
 }
 
 int mir_edit_legs_wanted(const char *text, const char *vg_name, const char *lv_name, uint32_t legs,
@@ -101,15 +93,14 @@ int mir_edit_legs_wanted(const char *text, const char *vg_name, const char *lv_n
 
 static int resync_tags_set(struct mir_edit *e, const void *unused)
 {
-	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
 	const char *stale = mir_src_join(&e->src, STALE_TAG_LEG, e->mir->leg[0].uuid);
 
 	(void)unused;
 	if (!stale)
 		return -ENOMEM;
-	mir_edit_tag_drop(lv, stale);
-	mir_edit_tag_drop(lv, MIR_TAG_CREATING);
-	return e->mir->is_new ? 0 : mir_edit_tag_add(e, lv, MIR_TAG_NEW);
+	mir_edit_tag_drop(e->lv, stale);
+	mir_edit_tag_drop(e->lv, MIR_TAG_CREATING);
+	return e->mir->is_new ? 0 : mir_edit_tag_add(e, e->lv, MIR_TAG_NEW);
 }
 
 int mir_edit_for_resync(const char *text, const char *vg_name, const char *lv_name, char **out,
@@ -118,18 +109,22 @@ int mir_edit_for_resync(const char *text, const char *vg_name, const char *lv_na
 	return mir_edit_run(text, vg_name, lv_name, resync_tags_set, NULL, out, err);
 }
 
-static int stale_tags_add(struct mir_edit *e, const void *legs)
+int mir_edit_stale_tags_add(struct mir_edit *e, uint32_t legs)
 {
-	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
 	int r = 0;
 
 	for (uint32_t i = 0; !r && i < e->mir->leg_count; i++) {
 		const char *tag = mir_src_join(&e->src, STALE_TAG_LEG, e->mir->leg[i].uuid);
 
-		if (*(const uint32_t *)legs & 1U << i)
-			r = tag ? mir_edit_tag_add(e, lv, tag) : -ENOMEM;
+		if (legs & 1U << i)
+			r = tag ? mir_edit_tag_add(e, e->lv, tag) : -ENOMEM;
 	}
 	return r;
+}
+
+static int stale_tags_add(struct mir_edit *e, const void *legs)
+{
+	return mir_edit_stale_tags_add(e, *(const uint32_t *)legs);
 }
 
 int mir_edit_mark_stale(const char *text, const char *vg_name, const char *lv_name, uint32_t legs,

@@ -48,7 +48,8 @@ static struct dm_config_node *segment_make(struct mir_edit *e, const char *leg_l
 	return seg;
 }
 
-void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node *seg)
+/* Returns the end of the remaining children. */
+static struct dm_config_node **segments_drop(struct dm_config_node *lv)
 {
 	struct dm_config_node **at = &lv->child;
 
@@ -58,14 +59,19 @@ void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node 
 		else
 			*at = (*at)->sib;
 	}
-	*at = seg;
+	return at;
+}
+
+void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node *seg)
+{
+	*segments_drop(lv) = seg;
 	seg->parent = lv;
 	mir_edit_child(lv, "segment_count", true)->v->v.i = 1;
 }
 
 static int wrap(struct mir_edit *e, const void *arg)
 {
-	struct dm_config_node *lv = mir_edit_child(e->lvs, e->mir->lv_name, false), *seg;
+	struct dm_config_node *lv = e->lv, *seg;
 	const uint32_t *region_sect = arg;
 	int r;
 
@@ -91,25 +97,13 @@ static int wrap(struct mir_edit *e, const void *arg)
 int mir_edit_wrap(const char *text, const char *vg_name, const char *lv_name, uint32_t region_sect,
 		  char **out, struct cm_errmsg *err)
 {
-	struct mir *mir;
-	int r = mir_any_from_text(text, vg_name, lv_name, &mir, err);
-
-	if (r)
-		return r;
-	r = mir_edit_run_on(text, mir, wrap, &region_sect, out, err);
-	mir_free(mir);
-	return r;
+	return mir_edit_run_any(text, vg_name, lv_name, wrap, &region_sect, out, err);
 }
 
 void mir_edit_segments_take(struct dm_config_node *to, struct dm_config_node *from)
 {
-	struct dm_config_node **at = &to->child, *node, *next;
+	struct dm_config_node **at = segments_drop(to), *node, *next;
 
-	while (*at)
-		if ((*at)->v)
-			at = &(*at)->sib;
-		else
-			*at = (*at)->sib;
 	for (node = from->child; node; node = next) {
 		next = node->sib;
 		if (node->v)

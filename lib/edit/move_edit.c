@@ -31,7 +31,7 @@ void move_order_tag(const struct mir *mir, char tag[MOVE_ORDER_BYTES])
 static int named_legs_first(char **text, const char *vg_name, const char *lv_name,
 			    const char *order, struct cm_errmsg *err)
 {
-	struct mir *mir = NULL;
+	MIR_AUTO *mir = NULL;
 	int r = mir_any_from_text(*text, vg_name, lv_name, &mir, err);
 	char *edited = NULL;
 	uint32_t legs = 0;
@@ -41,7 +41,6 @@ static int named_legs_first(char **text, const char *vg_name, const char *lv_nam
 	for_each_leg(nr, mir_real_legs(mir))
 		if (!mir->is_plain && memmem(order, strlen(order), mir->leg[nr].uuid, ORDER_ID_LEN))
 			legs |= leg_bit(nr);
-	mir_free(mir);
 	if (legs & (legs + 1))
 		r = mir_edit_legs_first(*text, vg_name, lv_name, legs, &edited, err);
 	if (edited) {
@@ -69,9 +68,8 @@ static int start(struct mir_edit *e, const void *tag)
 	mir_edit_value_drop(lv, "lock_args");
 	if (!lv->key || mir_edit_filter(e, lv, kept, true))
 		return -ENOMEM;
-	lv = mir_edit_child(e->lvs, e->mir->lv_name, false);
-	mir_edit_tag_drop(lv, MOVE_TAG_FAILED);
-	return mir_edit_tag_add(e, lv, tag);
+	mir_edit_tag_drop(e->lv, MOVE_TAG_FAILED);
+	return mir_edit_tag_add(e, e->lv, tag);
 }
 
 static uint32_t region_size(uint64_t len_sect)
@@ -87,7 +85,7 @@ static uint32_t region_size(uint64_t len_sect)
 
 static int start_check(const char *text, const struct mir *before, struct cm_errmsg *err)
 {
-	struct mir *mir = NULL;
+	MIR_AUTO *mir = NULL;
 	int r = mir_from_text(text, before->vg_name, before->lv_name, &mir, err);
 
 	if (!r && !mir->move->range_count) {
@@ -95,7 +93,6 @@ static int start_check(const char *text, const struct mir *before, struct cm_err
 			   mir->lv_name);
 		r = -EINVAL;
 	}
-	mir_free(mir);
 	return r;
 }
 
@@ -103,7 +100,7 @@ int move_edit_start(const char *text, const char *vg_name, const char *lv_name, 
 		    struct cm_errmsg *err)
 {
 	char *wrapped = NULL, *edited = NULL;
-	struct mir *mir = NULL;
+	MIR_AUTO *mir = NULL;
 	int r = mir_any_from_text(text, vg_name, lv_name, &mir, err);
 
 	if (!r && mir->move) {
@@ -123,7 +120,6 @@ int move_edit_start(const char *text, const char *vg_name, const char *lv_name, 
 	else
 		*out = edited;
 	free(wrapped);
-	mir_free(mir);
 	return r;
 }
 
@@ -187,7 +183,7 @@ static int segments_write(struct mir_edit *e, const struct mir_sub *sub, struct 
 static int finish(struct mir_edit *e, const void *order)
 {
 	const struct mir *mir = e->mir;
-	struct dm_config_node *lv = mir_edit_child(e->lvs, mir->lv_name, false);
+	struct dm_config_node *lv = e->lv;
 	int r = 0;
 
 	if (!mir->move) {

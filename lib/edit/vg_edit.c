@@ -35,26 +35,21 @@ const char **vg_edit_tags(struct vg_edit *v, const struct dm_config_node *node)
 int vg_edit_run(const char *text, const char *vg, vg_edit_fn *fn, const void *arg,
 		char **out, struct cm_errmsg *err)
 {
-	struct vg_edit v = { .e = { .src = { .err = err, .mem = dm_pool_create("edit", 4096) },
-				    .tree = metadata_parse(text) } };
-	int r = -ENOMEM;
+	CONFIG_AUTO *tree = metadata_parse(text);
+	struct vg_edit v = { .e = { .src.err = err, .tree = tree } };
+	int r;
 
 	cm_err_set(err, "out of memory");
-	if (v.e.tree && v.e.src.mem)
-		v.vg = mir_edit_child(&(struct dm_config_node){ .child = v.e.tree->root }, vg,
-				      false);
+	if (tree)
+		v.vg = mir_edit_child(&(struct dm_config_node){ .child = tree->root }, vg, false);
 	v.pvs = v.vg ? mir_edit_child(v.vg, "physical_volumes", false) : NULL;
-	if (v.pvs) {
-		v.tags = vg_edit_tags(&v, v.vg);
-		r = fn(&v, arg);
-	}
-	if (!r) {
-		*out = v.lacks_memory ? NULL : metadata_print(v.e.tree, true);
-		r = *out ? 0 : -ENOMEM;
-	}
-	if (v.e.tree)
-		dm_config_destroy(v.e.tree);
-	if (v.e.src.mem)
-		dm_pool_destroy(v.e.src.mem);
-	return r;
+	if (!v.pvs)
+		return -ENOMEM;
+	v.e.src.mem = tree->mem;
+	v.tags = vg_edit_tags(&v, v.vg);
+	r = fn(&v, arg);
+	if (r)
+		return r;
+	*out = v.lacks_memory ? NULL : metadata_print(tree, true);
+	return *out ? 0 : -ENOMEM;
 }

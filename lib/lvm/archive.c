@@ -29,34 +29,30 @@ static bool index_parse(const char *name, const char *vg, unsigned long *index)
 	return true;
 }
 
-static unsigned long next_index(DIR *dir, const char *vg)
+static unsigned long next_index(const char *dir, const char *vg)
 {
-	const struct dirent *entry;
 	unsigned long next = 0, index;
 
-	while ((entry = readdir(dir)) != NULL)
-		if (index_parse(entry->d_name, vg, &index) && index >= next)
+	DIR_EACH(name, "%s", dir)
+		if (index_parse(name, vg, &index) && index >= next)
 			next = index + 1;
 	return next;
 }
 
 /* LVM does the same, but only when it archives itself, which it may never do on this node. */
-static void old_files_remove(DIR *dir, const struct dm_config_tree *config, const char *vg,
+static void old_files_remove(const char *dir, const struct dm_config_tree *config, const char *vg,
 			     unsigned long newest)
 {
 	int64_t count = dm_config_find_int64(config->root, "backup/retain_min", 10);
 	int64_t days = dm_config_find_int64(config->root, "backup/retain_days", 30);
-	const struct dirent *entry;
 	unsigned long index;
 	struct stat st;
 
-	rewinddir(dir);
-	while ((entry = readdir(dir)) != NULL)
-		if (index_parse(entry->d_name, vg, &index) &&
-		    index < newest && (int64_t)(newest - index) >= count &&
-		    !fstatat(dirfd(dir), entry->d_name, &st, 0) &&
+	DIR_EACH(name, "%s", dir)
+		if (index_parse(name, vg, &index) && index < newest &&
+		    (int64_t)(newest - index) >= count && !fstatat(dirfd(name_dir), name, &st, 0) &&
 		    (time(NULL) - st.st_mtime) / DAY_S >= days)
-			(void)unlinkat(dirfd(dir), entry->d_name, 0);
+			(void)unlinkat(dirfd(name_dir), name, 0);
 }
 
 /* vgcfgrestore --list shows the description, so it has to name the change. */
@@ -83,21 +79,17 @@ int archive_store(const struct dm_config_tree *config, enum archive_kind kind, c
 	const char *path = dm_config_find_str_allow_empty(config->root, setting, "");
 	char name[NAME_MAX + 1];
 	unsigned long index;
-	DIR *dir;
 	int r;
 
 	if (!*path || (!(kind & ARCHIVE_ALWAYS) &&
 	    !dm_config_find_bool(config->root, is_backup ? "backup/backup" : "backup/archive", 1)))
 		return 0;
 	(void)dm_create_dir(path);
-	dir = opendir(path);
-	index = dir ? next_index(dir, vg) : 0;
+	index = next_index(path, vg);
 	(void)snprintf(name, sizeof(name), "%s_%05lu-%d.vg", vg, index, getpid());
 	r = text_write(path, is_backup ? vg : name, text, is_backup ? "after" : "before", command);
-	if (!r && dir && !is_backup)
-		old_files_remove(dir, config, vg, index);
-	if (dir)
-		(void)closedir(dir);
+	if (!r && !is_backup)
+		old_files_remove(path, config, vg, index);
 	if (r)
 		cm_err_set(err, "cannot %s the metadata of %s in %s (%s): %s",
 			   is_backup ? "back up" : "archive", vg, path, setting, cm_strerror(r));
@@ -107,14 +99,12 @@ int archive_store(const struct dm_config_tree *config, enum archive_kind kind, c
 int archive_write(const char *text, const char *vg, const char *lv, const char *override,
 		  struct cm_errmsg *err)
 {
-	struct dm_config_tree *config;
+	CONFIG_AUTO *config = NULL;
 	char command[2 * NAME_MAX];
 	int r = lvm_config_read(override, &config, err);
 
 	if (r)
 		return r;
 	(void)snprintf(command, sizeof(command), "lvconvert %s/%s", vg, lv);
-	r = archive_store(config, ARCHIVE_BEFORE, text, vg, command, err);
-	dm_config_destroy(config);
-	return r;
+	return archive_store(config, ARCHIVE_BEFORE, text, vg, command, err);
 }

@@ -9,6 +9,7 @@
 
 #include <libdevmapper.h>
 
+#include "base/file.h"
 #include "lib/lvm/lvm_config.h"
 
 #define FILE_BYTES_MAX	(1u << 20)
@@ -82,51 +83,27 @@ int hosttags_add(const char *text, const char *hostname, struct hosttags *tags,
 	return tags_take(tree, hostname, tags, err);
 }
 
-static int file_read(const char *path, char **text, struct cm_errmsg *err)
-{
-	FILE *file = fopen(path, "re");
-	int r = 0;
-	size_t len;
-
-	if (!file && errno == ENOENT)
-		return -ENOENT;
-	*text = file ? malloc(FILE_BYTES_MAX) : NULL;
-	if (!*text) {
-		r = file ? -ENOMEM : -errno;
-		goto out;
-	}
-	len = fread(*text, 1, FILE_BYTES_MAX, file);
-	if (ferror(file))
-		r = -EIO;
-	else if (len == FILE_BYTES_MAX)
-		r = -EFBIG;
-	else
-		(*text)[len] = '\0';
-out:
-	if (file)
-		(void)fclose(file);
-	if (r) {
-		free(*text);
-		cm_err_set(err, "cannot read %s: %s", path, cm_strerror(r));
-	}
-	return r;
-}
-
 static int file_take(const char *path, const char *hostname, struct hosttags *tags,
 		     struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree;
-	char *text;
-	int r = file_read(path, &text, err);
+	char *text = file_text(path);
+	int r = text ? 0 : -errno;
+	CONFIG_AUTO *tree = NULL;
 
-	if (r)
-		return r == -ENOENT ? 0 : r;
-	if (!*text) { /* LVM skips an empty file, which libdevmapper cannot parse */
+	/* LVM skips an empty file, which libdevmapper cannot parse. */
+	if (r == -ENOENT || r == -ENODATA || (text && !*text)) {
 		free(text);
 		return 0;
 	}
-	tree = dm_config_from_string(text);
+	if (text && strlen(text) >= FILE_BYTES_MAX)
+		r = -EFBIG;
+	if (!r)
+		tree = dm_config_from_string(text);
 	free(text);
+	if (r) {
+		cm_err_set(err, "cannot read %s: %s", path, cm_strerror(r));
+		return r;
+	}
 	if (!tree) {
 		cm_err_set(err, "%s cannot be parsed", path);
 		return -EBADMSG;
@@ -134,9 +111,7 @@ static int file_take(const char *path, const char *hostname, struct hosttags *ta
 	tags->has_lists |= dm_config_has_node(tree->root, "activation/volume_list") ||
 			   dm_config_has_node(tree->root, "activation/read_only_volume_list") ||
 			   dm_config_has_node(tree->root, "activation/auto_activation_volume_list");
-	r = tags_take(tree, hostname, tags, err);
-	dm_config_destroy(tree);
-	return r;
+	return tags_take(tree, hostname, tags, err);
 }
 
 int hosttags_read(const char *dir, const char *hostname, struct hosttags *tags,

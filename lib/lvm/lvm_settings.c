@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "lib/lvm/lvm_config.h"
 
 /* Unlinks from the list *@given each value that the list @ours has too. */
 // NOLINTNEXTLINE(misc-no-recursion): no deeper than our own settings
@@ -33,8 +34,7 @@ static int line_put(const char *line, void *stream)
 
 static void given_write(const char *given, const char *ours, FILE *stream)
 {
-	struct dm_config_tree *tree = dm_config_from_string(given);
-	struct dm_config_tree *overrides;
+	CONFIG_AUTO *tree = dm_config_from_string(given), *overrides = NULL;
 
 	if (!tree) {
 		/* The newline ends a comment. */
@@ -42,13 +42,10 @@ static void given_write(const char *given, const char *ours, FILE *stream)
 		return;
 	}
 	overrides = *ours ? dm_config_from_string(ours) : NULL;
-	if (overrides) {
+	if (overrides)
 		overridden_remove(&tree->root, overrides->root);
-		dm_config_destroy(overrides);
-	}
 	if (tree->root)
 		(void)dm_config_write_node(tree->root, line_put, stream);
-	dm_config_destroy(tree);
 }
 
 char *lvm_settings_merge(const char *given, const char *ours)

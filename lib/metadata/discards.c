@@ -42,17 +42,15 @@ static char *command_end(struct command *command)
 static void ranges_add(struct command *command, const struct mir_sub *sub,
 		       const struct vgtext_pv *pv, uint64_t extent_sect)
 {
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++) {
-			if (strcmp(seg->area[i].pv_uuid, pv->uuid) != 0)
-				continue;
-			if (!(command->range_count++ % RANGES_PER_TAG) && ++command->tag_count)
-				(void)fprintf(command->out, "\t--addtag=" DISCARD_TAG "%s",
-					      pv->uuid);
-			(void)fprintf(command->out, ":%" PRIu64 "+%" PRIu64,
-				      (seg->area[i].off_sect - pv->start_sect) / extent_sect,
-				      seg->len_sect / seg->area_count / extent_sect);
-		}
+	for_each_sub_area(area, sub) {
+		if (strcmp(area->pv_uuid, pv->uuid) != 0)
+			continue;
+		if (!(command->range_count++ % RANGES_PER_TAG) && ++command->tag_count)
+			(void)fprintf(command->out, "\t--addtag=" DISCARD_TAG "%s", pv->uuid);
+		(void)fprintf(command->out, ":%" PRIu64 "+%" PRIu64,
+			      (area->off_sect - pv->start_sect) / extent_sect,
+			      seg->len_sect / seg->area_count / extent_sect);
+	}
 }
 
 char *discards_command(const struct mir *mir, const struct vgtext_pvs *pvs, bool only_absent)

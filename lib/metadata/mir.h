@@ -158,6 +158,14 @@ int mir_any_from_text(const char *text, const char *vg_name, const char *lv_name
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 void mir_free(struct mir *mir);
 
+/* Declares a pointer to a mirror, or NULL, that is freed at the end of its block. */
+#define MIR_AUTO [[gnu::cleanup(mir_cleanup)]] struct mir
+
+static inline void mir_cleanup(struct mir **mir)
+{
+	mir_free(*mir);
+}
+
 /*
  * What is the LV with this uuid (dashed) called there? It may have been renamed.
  * Returns 0 and *lv_name, or -ENOENT: not in that VG, or no such VG in the text; -ENAMETOOLONG.

@@ -6,16 +6,6 @@
 
 #include "lib/metadata/mir_sub.h"
 
-static const char *with_layer(struct mir_src *src, const char *base, const char *layer)
-{
-	size_t size = strlen(base) + strlen(layer) + 2;
-	char *text = dm_pool_alloc(src->mem, size);
-
-	if (text)
-		(void)snprintf(text, size, "%s-%s", base, layer);
-	return text;
-}
-
 int mir_src_origin(struct mir_src *src, struct mir *mir)
 {
 	const struct lv_node *lv = vg_graph_find(src->graph, mir->lv_name);
@@ -99,8 +89,8 @@ static int snapshot_fill(struct mir_src *src, const struct dm_config_node *seg,
 	snapshot->has_minor = mir_src_has_word(mir_src_lv(src, name), "status", "FIXED_MINOR");
 	snapshot->minor = (uint32_t)dm_config_find_int(mir_src_lv(src, name)->child, "minor", 0);
 	store->is_read_only = false;
-	store->dm_name = with_layer(src, snapshot->dm_name, "cow");
-	store->dm_uuid = with_layer(src, snapshot->dm_uuid, MIR_STORE_LAYER);
+	store->dm_name = mir_src_join(src, snapshot->dm_name, "-cow");
+	store->dm_uuid = mir_src_join(src, snapshot->dm_uuid, "-" MIR_STORE_LAYER);
 	return store->dm_name && store->dm_uuid ? 0 : -ENOMEM;
 }
 

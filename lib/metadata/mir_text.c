@@ -77,7 +77,7 @@ static int from_tree(const struct dm_config_tree *tree, const char *vg_name, con
 static int from_text(const char *text, const char *vg_name, const char *lv_name, bool may_be_plain,
 		     struct mir **out, struct cm_errmsg *err)
 {
-	struct dm_config_tree *tree = metadata_parse(text);
+	CONFIG_AUTO *tree = metadata_parse(text);
 	int r;
 
 	if (!tree) {
@@ -87,7 +87,6 @@ static int from_text(const char *text, const char *vg_name, const char *lv_name,
 	r = from_tree(tree, vg_name, lv_name, may_be_plain, out, err);
 	if (!r)
 		(*out)->lvm_version = lvm_version_of_metadata(text);
-	dm_config_destroy(tree);
 	return r;
 }
 
@@ -309,18 +308,11 @@ static int fill_segment(struct mir_src *src, const struct dm_config_node *lv, st
 static int fill_leg(struct mir_src *src, const char *lv_name, struct mir_sub *leg)
 {
 	int r = mir_src_sub(src, lv_name, leg);
-	size_t size;
-	char *uuid;
 
 	if (r)
 		return r;
-	size = strlen(leg->dm_uuid) + sizeof("-" MIR_LEG_LAYER);
-	uuid = dm_pool_alloc(src->mem, size);
-	if (!uuid)
-		return -ENOMEM;
-	(void)snprintf(uuid, size, "%s-" MIR_LEG_LAYER, leg->dm_uuid);
-	leg->dm_uuid = uuid;
-	return 0;
+	leg->dm_uuid = mir_src_join(src, leg->dm_uuid, "-" MIR_LEG_LAYER);
+	return leg->dm_uuid ? 0 : -ENOMEM;
 }
 
 /* mirrors = [ "leg", first extent, "leg", first extent, ... ] */

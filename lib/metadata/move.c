@@ -83,12 +83,11 @@ void move_regions(const struct mir *mir, struct bits *regions)
 	if (!mir->has_temporary_leg)
 		return;
 	leg = &mir->leg[mir->leg_count - 1];
-	for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			if (!seg->area[i].is_staying)
-				bits_set_range(regions, seg->start_sect / mir->region_size_sect,
-					       howmany(seg->start_sect + seg->len_sect,
-						       mir->region_size_sect));
+	for_each_sub_area(area, leg)
+		if (!area->is_staying)
+			bits_set_range(regions, seg->start_sect / mir->region_size_sect,
+				       howmany(seg->start_sect + seg->len_sect,
+					       mir->region_size_sect));
 }
 
 /* ---- reading ---- */

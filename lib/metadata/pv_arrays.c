@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/device/array_id.h"
+#include "lib/lvm/lvm_config.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/metadata/pv_place.h"
@@ -71,14 +72,11 @@ static struct pv_arrays *pvs_read(const struct dm_config_node *pvs)
 
 struct pv_arrays *pv_arrays_read(const char *text, const char *vg)
 {
-	struct dm_config_tree *tree = metadata_parse_head(text);
+	CONFIG_AUTO *tree = metadata_parse_head(text);
 	const struct dm_config_node *node = tree ? mir_src_vg(tree, vg) : NULL;
 	const struct dm_config_node *pvs = node ? mir_src_child(node, "physical_volumes") : NULL;
-	struct pv_arrays *arrays = pvs && !declares_domain(node) ? pvs_read(pvs) : NULL;
 
-	if (tree)
-		dm_config_destroy(tree);
-	return arrays;
+	return pvs && !declares_domain(node) ? pvs_read(pvs) : NULL;
 }
 
 const char *pv_array(const struct pv_arrays *arrays, const char *pv)

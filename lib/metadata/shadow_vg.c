@@ -230,7 +230,7 @@ static int ranks_read(const struct run *run, const char *text, struct cm_errmsg 
 	CONFIG_AUTO *tree = metadata_parse_head(text);
 	struct pv_arrays *arrays = pv_arrays_read(text, shadow.vg_name);
 	struct pv_rank_request request = { .arrays = arrays };
-	struct mir *mir = extended_read(run);
+	MIR_AUTO *mir = extended_read(run);
 	const enum pv_rank *rank = NULL;
 	struct mir_src src = { .vg_name = shadow.vg_name };
 
@@ -242,7 +242,6 @@ static int ranks_read(const struct run *run, const char *text, struct cm_errmsg 
 	for (uint32_t i = 0; rank && i < shadow.pvs.count; i++)
 		shadow.pv[i].rank = rank[i];
 	cm_err_set(err, "the metadata of volume group %s cannot be parsed", shadow.vg_name);
-	mir_free(mir);
 	free(arrays);
 	return rank ? 0 : -EBADMSG;
 }

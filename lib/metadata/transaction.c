@@ -148,7 +148,7 @@ void transaction_notify(void)
 		"busctl", "call", "--auto-start=no", LVMDBUSD, "/com/redhat/lvmdbus1/Manager",
 		(LVMDBUSD ".Manager"), "ExternalEvent", "s", "lvchange", NULL,
 	};
-	struct dm_config_tree *config;
+	CONFIG_AUTO *config = NULL;
 	struct cm_errmsg ignored;
 
 	if (!held.may_have_committed || access(LVMDBUSD_LOCK, F_OK) ||
@@ -158,5 +158,4 @@ void transaction_notify(void)
 	if (dm_config_tree_find_bool(config, "global/notify_dbus", 1))
 		(void)process_spawn("/usr/bin/busctl", (char *const *)argv,
 				    (struct process){ PROCESS_FDS(PROCESS_SILENT) });
-	dm_config_destroy(config);
 }

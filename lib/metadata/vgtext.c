@@ -15,6 +15,7 @@
 #include "lib/device/pvdev.h"
 #include "lib/lvm/guarded_io.h"
 #include "lib/lvm/hung_devices.h"
+#include "lib/lvm/lvm_config.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
 #include "lib/metadata/vgtext_area.h"
@@ -326,7 +327,7 @@ static int text_read(const struct device *dev, const struct mda *mda, char **out
 static int text_check(const char *text, struct search *search, uint64_t *seqno)
 {
 	struct mir_src src = { .vg_name = search->vg_name };
-	struct dm_config_tree *tree = metadata_parse_head(text);
+	CONFIG_AUTO *tree = metadata_parse_head(text);
 	int r = CM_E_LVM_TEXT;
 
 	if (!tree)
@@ -342,6 +343,5 @@ static int text_check(const char *text, struct search *search, uint64_t *seqno)
 	else if (!mir_src_uuid(&src, src.vg, src.vg_uuid) &&
 		 !mir_src_u64(&src, src.vg, "seqno", seqno))
 		r = search->vg_uuid && strcmp(src.vg_uuid, search->vg_uuid) ? CM_E_LVM_OTHER_VG : 0;
-	dm_config_destroy(tree);
 	return r;
 }

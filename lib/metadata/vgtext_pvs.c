@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* vgtext_pvs.c - which path has a physical volume on this node? */
+#include "lib/lvm/lvm_config.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/store_layer.h"
 #include "lib/metadata/vgtext.h"
@@ -50,7 +51,7 @@ int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pv
 			 struct cm_errmsg *err)
 {
 	struct mir_src src = { .vg_name = vg_name, .err = err };
-	struct dm_config_tree *tree = metadata_parse_head(text);
+	CONFIG_AUTO *tree = metadata_parse_head(text);
 	struct vgtext_pvs *pvs;
 	int r = -ENOMEM;
 
@@ -71,7 +72,6 @@ int vgtext_pvs_from_text(const char *text, const char *vg_name, struct vgtext_pv
 		pvs->has_lv_limit = dm_config_find_int64(src.vg->child, "max_lv", 0);
 		r = pvs_fill(&src, pvs);
 	}
-	dm_config_destroy(tree);
 	if (r) {
 		if (src.mem)
 			dm_pool_destroy(src.mem);

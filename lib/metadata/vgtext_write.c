@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/buf.h"
@@ -30,11 +31,6 @@ struct target {
 	struct mda mda[PVDEV_AREAS_MAX];
 };
 
-static uint64_t round_up(uint64_t value, uint64_t unit)
-{
-	return (value + unit - 1) / unit * unit;
-}
-
 /* Rewrites no more than the logical blocks concerned: extents may follow the area directly. */
 static int bytes_write(const struct device *dev, uint64_t off, const void *data, size_t len_bytes)
 {
@@ -47,7 +43,7 @@ static int bytes_write(const struct device *dev, uint64_t off, const void *data,
 		return 0;
 	(void)ioctl(dev->fd, BLKSSZGET, &block_bytes);
 	skip = off % block_bytes;
-	span = round_up(skip + len_bytes, block_bytes);
+	span = roundup(skip + len_bytes, block_bytes);
 	if (posix_memalign((void **)&blocks, ALIGN_BYTES, span))
 		return -ENOMEM;
 	r = mda_read(dev, off - skip, blocks, span);
@@ -90,7 +86,7 @@ static int header_write(const struct device *dev, const struct mda *mda)
 static int text_append(const struct device *dev, struct mda *mda, const char *text)
 {
 	uint64_t ring = mda->len_bytes - HEADER_BYTES, bytes = strlen(text) + 1, first;
-	uint64_t end = round_up(mda->text_off + mda->text_bytes, SECTOR_BYTES);
+	uint64_t end = roundup(mda->text_off + mda->text_bytes, SECTOR_BYTES);
 	int r;
 
 	/* The first limit is LVM's, which leaves room for the next commit. */
