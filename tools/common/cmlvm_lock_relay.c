@@ -99,15 +99,11 @@ static bool has_checkpoint(void)
 void lock_relay_mark_rollback(const char *vg, const char *check_arg)
 {
 	static char last_vg[VALUE_BYTES];
-	struct worker_client worker;
-	struct cm_errmsg err;
 
 	if (!strcmp(last_vg, vg) || !has_checkpoint())
 		return;
 	(void)snprintf(last_vg, sizeof(last_vg), "%s", vg);
-	if (worker_client_start(&worker, "rollback", vg, check_arg, &err))
-		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
-	worker_client_end(&worker);
+	worker_client_try("rollback", vg, check_arg);
 }
 
 static char *vg_lock(const struct lock_relay *relay, struct worker_client *commit, const char *vg,
@@ -151,14 +147,12 @@ static bool lv_is_on_clone(const struct lock_relay *relay, const char *vg, char 
 {
 	const char *lv = value_find(request, "lv_name");
 	int r, len = (int)strcspn(lv, "\"\n");
-	struct worker_client worker;
 	struct cm_errmsg err;
 	char *arg;
 
 	if (asprintf(&arg, "words=%.*s\f%s", len, lv, relay->check_arg + strlen("words=")) < 0)
 		return true;
-	r = worker_client_start(&worker, "lv-devices", vg, arg, &err);
-	worker_client_end(&worker);
+	r = worker_client_run("lv-devices", vg, arg, &err);
 	free(arg);
 	if (r)
 		(void)fprintf(stderr, "  Cannot use %s/%.*s: %s.\n", vg, len, lv, err.text);

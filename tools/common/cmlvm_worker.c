@@ -32,7 +32,8 @@ static int result_read(FILE *channel, struct cm_errmsg *said)
 	return -EIO;
 }
 
-int worker_client_start(struct worker_client *worker, const char *verb, const char *vg,
+/* Waits only for the first result. Call worker_client_end() in any case. */
+static int worker_start(struct worker_client *worker, const char *verb, const char *vg,
 			const char *arg, struct cm_errmsg *said)
 {
 	char vg_arg[256];
@@ -69,6 +70,23 @@ void worker_client_end(struct worker_client *worker)
 		;
 }
 
+int worker_client_run(const char *verb, const char *vg, const char *arg, struct cm_errmsg *said)
+{
+	struct worker_client worker;
+	int r = worker_start(&worker, verb, vg, arg, said);
+
+	worker_client_end(&worker);
+	return r;
+}
+
+void worker_client_try(const char *verb, const char *vg, const char *arg)
+{
+	struct cm_errmsg err;
+
+	if (worker_client_run(verb, vg, arg, &err))
+		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
+}
+
 int commit_worker_start(struct worker_client *worker, const char *vg, struct commit_plan plan,
 			const char *check_arg, pid_t lvm, struct cm_errmsg *err)
 {
@@ -81,7 +99,7 @@ int commit_worker_start(struct worker_client *worker, const char *vg, struct com
 		return -ENOMEM;
 	if (plan.use)
 		hung_devices_pin(lvm);
-	r = worker_client_start(worker, "vg-commit", vg, arg, err);
+	r = worker_start(worker, "vg-commit", vg, arg, err);
 	if (r)
 		worker_client_end(worker);
 	free(arg);

@@ -19,11 +19,13 @@ struct worker_client {
 };
 
 /*
- * Starts @verb for @vg, with a further "key=value" or NULL, and waits for its first result.
- * Returns that code, with its text in @said. Call worker_client_end() in any case.
+ * Runs @verb for @vg, with a further "key=value" or NULL, until it exits. Returns the code of its
+ * first result, with its text in @said.
  */
-int worker_client_start(struct worker_client *worker, const char *verb, const char *vg,
-			const char *arg, struct cm_errmsg *said) CM_MUST_CHECK;
+int worker_client_run(const char *verb, const char *vg, const char *arg,
+		      struct cm_errmsg *said) CM_MUST_CHECK;
+/* The same for a step without which the command goes on. A failure is a warning. */
+void worker_client_try(const char *verb, const char *vg, const char *arg);
 /* Ends the worker's input, and waits until it exits. */
 void worker_client_end(struct worker_client *worker);
 

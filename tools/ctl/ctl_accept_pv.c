@@ -12,9 +12,7 @@
 int verb_accept_pv(const struct call *call, struct cm_errmsg *err)
 {
 	const char *vg = call->names[0], *device = call->names[1];
-	struct worker_client worker;
 	char arg[PATH_MAX];
-	int r;
 
 	if (!*vg || *vg == '-' || strchr(vg, '/') || *device != '/') {
 		cm_err_set(err, "accept-pv needs a VG, followed by the full path of a device");
@@ -31,9 +29,7 @@ int verb_accept_pv(const struct call *call, struct cm_errmsg *err)
 		return -ECANCELED;
 	}
 	(void)snprintf(arg, sizeof(arg), "force=%s", device);
-	r = worker_client_start(&worker, "accept-pv", vg, arg, err);
-	worker_client_end(&worker);
-	if (r)
+	if (worker_client_run("accept-pv", vg, arg, err))
 		return -EIO;
 	printf("%s uses %s.\n", vg, device);
 	return 0;

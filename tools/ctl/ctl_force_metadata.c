@@ -11,14 +11,10 @@
 
 int metadata_force(const char *vg, const char *pv, struct cm_errmsg *said)
 {
-	struct worker_client worker;
 	char arg[PATH_MAX];
-	int r;
 
 	(void)snprintf(arg, sizeof(arg), "force=%s", pv);
-	r = worker_client_start(&worker, "force-metadata", vg, arg, said);
-	worker_client_end(&worker);
-	return r ? -EIO : 0;
+	return worker_client_run("force-metadata", vg, arg, said) ? -EIO : 0;
 }
 
 int verb_force_metadata(const struct call *call, struct cm_errmsg *err)

@@ -161,12 +161,8 @@ void commit_check_rollback(const char *vg, const struct opts *opts)
 void commit_check_unlocked_rollback(const char *vg, const struct opts *opts)
 {
 	char *arg = check_arg_build(opts);
-	struct worker_client worker;
-	struct cm_errmsg err;
 
-	if (worker_client_start(&worker, "unlocked-rollback", vg, arg, &err))
-		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
-	worker_client_end(&worker);
+	worker_client_try("unlocked-rollback", vg, arg);
 	free(arg);
 }
 

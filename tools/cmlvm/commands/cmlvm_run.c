@@ -56,12 +56,10 @@ static void former_mirrors_mark(const char *command, const struct opts *opts, st
 /* A repair has just made the LV linear, and plain LVM would silently skip it. */
 static void stale_skip_clear(const struct vg_lv *lv)
 {
-	struct worker_client worker;
 	struct cm_errmsg err;
 
-	if (worker_client_start(&worker, "marks", lv->vg, NULL, &err))
+	if (worker_client_run("marks", lv->vg, NULL, &err))
 		fprintf(stderr, "  WARNING: %s/%s may need -K: %s.\n", lv->vg, lv->lv, err.text);
-	worker_client_end(&worker);
 }
 
 static void plain_activations_prepare(const struct vg_lvs *lvs, const struct opts *opts)

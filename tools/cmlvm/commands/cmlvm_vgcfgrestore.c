@@ -30,11 +30,9 @@ static bool holds_live(const struct vg_lvs *lvs, const struct opts *opts)
 /* LVM takes no VG lock for this command, and it has to work when the metadata is unreadable. */
 static bool would_fork(const char *vg)
 {
-	struct worker_client check;
 	struct cm_errmsg err;
-	int r = worker_client_start(&check, "commit-verdict", vg, NULL, &err);
+	int r = worker_client_run("commit-verdict", vg, NULL, &err);
 
-	worker_client_end(&check);
 	if (r != -EUCLEAN && r != -EXDEV && r != -ESTALE && r != -EHOSTDOWN && r != -ENOTUNIQ)
 		return false;
 	fprintf(stderr, "  Cannot change %s: %s.\n", vg, err.text);
@@ -43,9 +41,8 @@ static bool would_fork(const char *vg)
 
 int cmd_vgcfgrestore(struct opts *opts)
 {
-	struct vg_lvs lvs;
+	VG_LVS_AUTO lvs = {};
 	const char *vg;
-	int code;
 
 	if (opts_has(opts, "list") || opts->positional_count != 1)
 		return stock_exec(opts->argv);
@@ -53,8 +50,7 @@ int cmd_vgcfgrestore(struct opts *opts)
 	(void)vg_lvs_of_vgs_find(opts, &lvs);
 	if (!opts_has(opts, "test") && commit_is_unlocked(opts->argv))
 		commit_check_unlocked_rollback(vg, opts);
-	code = holds_live(&lvs, opts) || would_fork(vg) ? STOCK_FAILED :
-							   restore_run(vg, &lvs, opts);
-	vg_lvs_free(&lvs);
-	return code;
+	if (holds_live(&lvs, opts) || would_fork(vg))
+		return STOCK_FAILED;
+	return restore_run(vg, &lvs, opts);
 }

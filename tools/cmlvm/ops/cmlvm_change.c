@@ -86,13 +86,11 @@ static void words_build(const char *command, const struct opts *opts,
 
 void change_finish(const char *vg)
 {
-	struct worker_client worker;
 	struct cm_errmsg err;
 
-	if (worker_client_start(&worker, "finish", vg, NULL, &err))
+	if (worker_client_run("finish", vg, NULL, &err))
 		fprintf(stderr, "  WARNING: Freed extents are not released or discarded yet: %s.\n",
 			err.text);
-	worker_client_end(&worker);
 }
 
 static void discards_finish(const char *vg, const struct opts *opts)

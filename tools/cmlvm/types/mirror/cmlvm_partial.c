@@ -75,14 +75,10 @@ static void partial_add(void *dm_names, char **field)
 
 static void pvs_restore(const struct vg_lv *lv)
 {
-	struct worker_client worker;
 	char arg[sizeof(lv->lv) + 4];
-	struct cm_errmsg err;
 
 	(void)snprintf(arg, sizeof(arg), "lv=%s", lv->lv);
-	if (worker_client_start(&worker, "marks", lv->vg, arg, &err))
-		(void)fprintf(stderr, "  WARNING: %s.\n", err.text);
-	worker_client_end(&worker);
+	worker_client_try("marks", lv->vg, arg);
 }
 
 void partial_pvs_restore(const struct vg_lvs *lvs, const struct opts *opts)
