@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "lib/edit/vg_edit.h"
-#include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/failure_domain.h"
 
 #define NAME_LEN_MAX 100U

@@ -1,17 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* mir_leg_order.c - edits of the order of the legs, which decides the source of a resync. */
-#include <errno.h>
-
 #include "lib/edit/mir_edit_int.h"
 #include "lib/mirror/mir_legs.h"
 
-static int present_first(struct mir_edit *e, const void *unused)
+static int present_first(struct mir_edit *e, const void *)
 {
 	struct dm_config_value *first = mir_edit_child(e->count->parent, "mirrors", true)->v;
 	struct dm_config_value *name = first;
 	uint32_t absent = 0;
 
-	(void)unused;
 	for (const struct mir_sub *leg = e->mir->leg; name; name = name->next->next, leg++) {
 		if (!mir_sub_is_complete(leg))
 			continue;

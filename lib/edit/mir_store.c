@@ -2,7 +2,6 @@
 #include "lib/edit/mir_store.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "lib/edit/draft.h"
 #include "lib/edit/log_size.h"

@@ -91,11 +91,10 @@ int mir_edit_legs_wanted(const char *text, const char *vg_name, const char *lv_n
 	return mir_edit_run(text, vg_name, lv_name, wanted_set, tag, out, err);
 }
 
-static int resync_tags_set(struct mir_edit *e, const void *unused)
+static int resync_tags_set(struct mir_edit *e, const void *)
 {
 	const char *stale = mir_src_join(&e->src, STALE_TAG_LEG, e->mir->leg[0].uuid);
 
-	(void)unused;
 	if (!stale)
 		return -ENOMEM;
 	mir_edit_tag_drop(e->lv, stale);

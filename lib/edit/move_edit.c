@@ -236,11 +236,10 @@ int move_edit_finish(const char *text, const char *vg_name, const char *lv_name,
 	return r;
 }
 
-static int destination_drop(struct mir_edit *e, const void *arg)
+static int destination_drop(struct mir_edit *e, const void *)
 {
 	const struct move *move = e->mir->move;
 
-	(void)arg;
 	if (move && move->destination_lv)
 		mir_edit_unlink(e, mir_edit_child(e->lvs, move->destination_lv, false));
 	return 0;

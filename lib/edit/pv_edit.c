@@ -2,7 +2,6 @@
 #include "lib/edit/pv_edit.h"
 
 #include <errno.h>
-#include <string.h>
 
 #include "lib/edit/vg_edit.h"
 

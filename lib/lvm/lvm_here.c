@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,11 +25,8 @@ static struct {
 	bool is_disks_config;		/* that word is a --config */
 } here;
 
-static void on_log(int level, const char *file, int line, int dm_errno, const char *text)
+static void on_log(int level, const char *, int, int, const char *text)
 {
-	(void)file;
-	(void)line;
-	(void)dm_errno;
 	if (here.message)	/* libdevmapper keeps this function after the command */
 		here.message(level & 7, text);	/* higher bits route the text inside lvm */
 }

@@ -8,44 +8,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* The areas that are in use on one PV. */
-struct areas {
-	size_t count;
-	struct extent_range *at;	/* NULL while they are counted */
-};
-
-static void areas_list(const struct mir_src *src, const char *pv_key, struct areas *used)
-{
-	used->count = 0;
-	if (!src->lvs)
-		return;
-	for_each_section(lv, src->lvs) {
-		for_each_area(area, lv) {
-			int64_t end = area.start + MIN(area.count, INT64_MAX - area.start);
-
-			if (strcmp(area.below, pv_key) != 0)
-				continue;
-			if (used->at)
-				used->at[used->count] = (struct extent_range){ area.start, end };
-			used->count++;
-		}
-	}
-}
-
-static int last_first(const void *left, const void *right)
-{
-	const struct extent_range *a = left, *b = right;
-
-	return (a->end < b->end) - (a->end > b->end);
-}
-
-static int64_t range_search(const struct areas *used, struct extent_range range, int64_t count)
-{
-	for (size_t i = 0; i < used->count && used->at[i].end > range.end - count; i++)
-		range.end = MIN(range.end, used->at[i].start);
-	return range.end - range.start >= count ? range.end - count : -1;
-}
-
 static int64_t number_take(const char **text, int64_t otherwise)
 {
 	unsigned long long number;
@@ -76,49 +38,45 @@ struct extent_range extent_range_parse(const char *text, int64_t extent_count)
 int64_t free_extents_find(const struct mir_src *src, const struct dm_config_node *pv,
 			  const char *ranges, int64_t count)
 {
-	int64_t extent_count = dm_config_find_int64(pv->child, "pe_count", 0), last = -1;
-	struct areas used = { 0, NULL };
+	int64_t last = -1;
+	struct bits map;
 
-	if (extent_count <= 0 || !mir_src_has_word(pv, "status", "ALLOCATABLE"))
+	if (!mir_src_has_word(pv, "status", "ALLOCATABLE") || free_extents_map(src, pv, &map))
 		return -1;
-	areas_list(src, pv->key, &used);
-	used.at = calloc(used.count + 1, sizeof(*used.at));
-	if (!used.at)
-		return -1;
-	areas_list(src, pv->key, &used);
-	qsort(used.at, used.count, sizeof(*used.at), last_first);
 	for (const char *at = *ranges ? ranges : ":-"; at; at = strchr(at + 1, ':')) {
-		struct extent_range range = extent_range_parse(at + 1, extent_count);
-		int64_t start = range_search(&used, range, count);
+		struct extent_range range = extent_range_parse(at + 1, (int64_t)map.count);
 
-		if (start > last)
-			last = start;
+		for (int64_t start = range.start, end; start < range.end; start = end) {
+			start = (int64_t)bits_next_set(&map, (uint64_t)start);
+			end = (int64_t)bits_next_zero(&map, (uint64_t)start);
+			if (MIN(end, range.end) - start >= count)
+				last = MAX(last, MIN(end, range.end) - count);
+		}
 	}
-	free(used.at);
+	bits_free(&map);
 	return last;
 }
 
 int free_extents_map(const struct mir_src *src, const struct dm_config_node *pv, struct bits *map)
 {
 	int64_t count = dm_config_find_int64(pv->child, "pe_count", 0);
-	struct areas used = { 0, NULL };
-	int r;
+	int r = count > 0 && count <= UINT32_MAX ? bits_alloc(map, (uint64_t)count) : -EBADMSG;
 
-	if (count <= 0 || count > UINT32_MAX)
-		return -EBADMSG;
-	areas_list(src, pv->key, &used);
-	used.at = calloc(used.count + 1, sizeof(*used.at));
-	r = used.at ? bits_alloc(map, (uint64_t)count) : -ENOMEM;
-	if (!r) {
-		areas_list(src, pv->key, &used);
-		bits_fill(map, true);
+	if (r)
+		return r;
+	bits_fill(map, true);
+	if (!src->lvs)
+		return 0;
+	for_each_section(lv, src->lvs) {
+		for_each_area(area, lv) {
+			int64_t len = MIN(area.count, count - area.start);
+
+			if (len > 0 && !strcmp(area.below, pv->key))
+				bits_clear_range(map, (uint64_t)area.start,
+						 (uint64_t)(area.start + len));
+		}
 	}
-	for (size_t i = 0; !r && i < used.count; i++)
-		if (used.at[i].start < MIN(used.at[i].end, count))
-			bits_clear_range(map, (uint64_t)used.at[i].start,
-					 (uint64_t)MIN(used.at[i].end, count));
-	free(used.at);
-	return r;
+	return 0;
 }
 
 bool extents_are_used(const struct mir_src *src, const struct mir_area *area, uint64_t len_sect)

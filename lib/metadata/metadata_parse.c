@@ -41,18 +41,22 @@ static int line_put(const char *line, void *file)
 	return fprintf(file, "%s\n", line) > 0;
 }
 
-char *metadata_print(struct dm_config_tree *tree, bool with_layers)
+char *config_print(const struct dm_config_node *first)
 {
 	char *text = NULL;
 	size_t size;
 	FILE *file = open_memstream(&text, &size);
-	bool is_written = file && (!with_layers || store_layers_insert(tree)) &&
-			  dm_config_write_node(tree->root, line_put, file);
+	bool is_written = file && dm_config_write_node(first, line_put, file);
 
 	if (file && !fclose(file) && is_written)
 		return text;
 	free(text);
 	return NULL;
+}
+
+char *metadata_print(struct dm_config_tree *tree, bool with_layers)
+{
+	return !with_layers || store_layers_insert(tree) ? config_print(tree->root) : NULL;
 }
 
 char *metadata_reprint(const char *text, bool with_layers)

@@ -14,7 +14,9 @@
 struct dm_config_tree *metadata_parse(const char *text);
 /* The VG's own values and its PVs. The LVs may be left out. */
 struct dm_config_tree *metadata_parse_head(const char *text);
-/* For free(), or NULL. A text that is to be committed needs the layers of store_layer.h. */
+/* Returns the lines of @first and its later siblings, for free(), or NULL. */
+char *config_print(const struct dm_config_node *first);
+/* The same for a tree. A text that is to be committed needs the layers of store_layer.h. */
 char *metadata_print(struct dm_config_tree *tree, bool with_layers);
 char *metadata_reprint(const char *text, bool with_layers);
 

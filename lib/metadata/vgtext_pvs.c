@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* vgtext_pvs.c - which path has a physical volume on this node? */
-#include "lib/lvm/lvm_config.h"
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/store_layer.h"
 #include "lib/metadata/vgtext.h"
@@ -11,6 +10,7 @@
 #include <libdevmapper.h>
 
 #include "base/hash.h"
+#include "lib/lvm/lvm_config.h"
 #include "lib/metadata/mir_sub.h"
 
 static int pvs_fill(struct mir_src *src, struct vgtext_pvs *pvs)
