@@ -59,7 +59,7 @@ static inline void memory_vg_close(void)
 	char path[64];
 
 	shadow_vg_close();
-	stock_close();
+	stock_messages_free();
 	vg_model_free(memory.model);
 	while (memory.disk_count)
 		memory_disk_close(&memory.disk[--memory.disk_count]);

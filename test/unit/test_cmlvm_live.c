@@ -63,7 +63,7 @@ void stock_set_verbose(unsigned int verbose_count)
 	(void)verbose_count;
 }
 
-void stock_close(void)
+void stock_messages_free(void)
 {
 }
 

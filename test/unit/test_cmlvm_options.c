@@ -67,7 +67,7 @@ bool stock_messages_hold(const char *text)
 	return false;
 }
 
-void stock_close(void)
+void stock_messages_free(void)
 {
 }
 

@@ -79,6 +79,6 @@ int main(int argc, char **argv)
 	code = command_dispatch(argv);
 	transaction_notify();
 	output_end(code);
-	stock_close();
+	stock_messages_free();
 	return code;
 }

@@ -22,9 +22,8 @@ void ask_set_quiet(unsigned int quiet_count)
 	is_quiet = quiet_count > 1;
 }
 
-static void interrupt_note(int signo)
+static void interrupt_note(int)
 {
-	(void)signo;
 }
 
 /*

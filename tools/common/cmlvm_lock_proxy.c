@@ -25,9 +25,8 @@ static struct sockaddr_un own = { .sun_family = AF_UNIX }, real = { .sun_family 
 static pid_t proxy;
 
 /* A command that went into the background keeps its connection, but not the terminal. */
-static void on_parent_end(int signal_number)
+static void on_parent_end(int)
 {
-	(void)signal_number;
 	(void)shutdown(LISTENER_FD, SHUT_RDWR);
 	(void)dup2(STDIN_FILENO, STDERR_FILENO);
 }

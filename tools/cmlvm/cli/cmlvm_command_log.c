@@ -26,19 +26,15 @@ struct command_log {
 	struct row row;
 };
 
-static int text_show(struct dm_report *report, struct dm_pool *mem, struct dm_report_field *field,
-		     const void *data, void *ctx)
+static int text_show(struct dm_report *report, struct dm_pool *, struct dm_report_field *field,
+		     const void *data, void *)
 {
-	(void)mem;
-	(void)ctx;
 	return dm_report_field_string(report, field, (const char *const *)data);
 }
 
-static int number_show(struct dm_report *report, struct dm_pool *mem, struct dm_report_field *field,
-		       const void *data, void *ctx)
+static int number_show(struct dm_report *report, struct dm_pool *, struct dm_report_field *field,
+		       const void *data, void *)
 {
-	(void)mem;
-	(void)ctx;
 	return dm_report_field_int(report, field, data);
 }
 
@@ -73,16 +69,13 @@ static const struct dm_report_field_type fields[] = {
 
 /* libdevmapper prints a report through its log function. */
 __attribute__((format(printf, 5, 6)))
-static void line_print(int level, const char *file, int line, int error, const char *format, ...)
+static void line_print(int level, const char *, int, int, const char *format, ...)
 {
 	FILE *stream = (level & 0x87) == LEVEL_PRINT ? stdout : stderr;
 	char *text;
 	va_list args;
 	int len;
 
-	(void)file;
-	(void)line;
-	(void)error;
 	if ((level & 7) > LEVEL_PRINT)
 		return;
 	va_start(args, format);

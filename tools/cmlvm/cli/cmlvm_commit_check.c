@@ -6,7 +6,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/assert.h"
 #include "lib/daemon/alarm.h"
 #include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_plain.h"

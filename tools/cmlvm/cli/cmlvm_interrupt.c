@@ -6,16 +6,14 @@
 
 static volatile sig_atomic_t is_interrupted;
 
-static void interrupt_note(int signum)
+static void interrupt_note(int)
 {
-	(void)signum;
 	is_interrupted = 1;
 }
 
 /* Unlike SIG_IGN, a handler does not pass on to other programs. */
-static void pipe_note(int signum)
+static void pipe_note(int)
 {
-	(void)signum;
 }
 
 void signals_init(void)

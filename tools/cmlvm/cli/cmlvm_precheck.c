@@ -40,7 +40,7 @@ static bool has_doubtful_value(const struct opts *opts)
 /* With --version, LVM parses the values and runs nothing. */
 static int values_check(const char *command, const struct opts *opts)
 {
-	ARGS_AUTO words = {};
+	ARGS_AUTO words = args_of(command);
 	int code;
 
 	/* Not every stock command has these two. */
@@ -49,7 +49,6 @@ static int values_check(const char *command, const struct opts *opts)
 		return STOCK_INVALID;
 	if (!has_doubtful_value(opts))
 		return STOCK_OK;
-	args_add(&words, command);
 	opts_emit_only(opts, TYPED_OPTIONS, &words);
 	args_add(&words, "--version");
 	code = stock_run(&words, NULL, NULL);

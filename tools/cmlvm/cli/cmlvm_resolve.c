@@ -96,7 +96,8 @@ const char *resolve_pv_ranges(const char *word)
 	return word;
 }
 
-char *resolve_pv_device(const char *word)
+/* Returns the device path of @word, without ranges and escapes; free() it. */
+static char *resolve_pv_device(const char *word)
 {
 	char *device = cmlvm_strdup(word);
 

@@ -39,8 +39,6 @@ const char *resolve_unknown_pv(const struct vg_model *model, const struct opts *
 
 /* The extent ranges of @word, as in ":0-9:20+5", or "". Points into @word. */
 const char *resolve_pv_ranges(const char *word);
-/* The device path of @word, without ranges and escapes; free() it. */
-char *resolve_pv_device(const char *word);
 /* Append the PV argument for @device and @ranges, escaped and valid in any working directory. */
 void resolve_pv_emit(const char *device, const char *ranges, struct args *words);
 /* Append @word so that it keeps its meaning in clvmd. */

@@ -10,6 +10,7 @@
 #include "base/file.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/lvm/lvm_settings.h"
+#include "lib/metadata/metadata_parse.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
 #define KEPT_NAME "lvm-settings"
@@ -126,25 +127,12 @@ bool settings_is_overridden(const char *path)
 	return node_find(overrides, path) != NULL;
 }
 
-static int line_append(const char *line, void *ctx)
-{
-	char **text = ctx;
-	size_t size = strlen(*text) + strlen(line) + 2;
-	char *longer = cmlvm_alloc(size, 1);
-
-	(void)snprintf(longer, size, "%s%s\n", *text, line);
-	free(*text);
-	*text = longer;
-	return 1;
-}
-
 char *settings_section_text(const char *section)
 {
 	const struct dm_config_node *node = node_find(effective, section);
-	char *text = cmlvm_strdup("");
+	char *text = node && node->child ? config_print(node->child) : cmlvm_strdup("");
 
-	if (node && node->child)
-		(void)dm_config_write_node(node->child, line_append, (void *)&text);
+	CM_ASSERT(text);
 	return text;
 }
 

@@ -33,7 +33,7 @@ static struct {
 	size_t message_count;
 } stock;
 
-static void messages_forget(void)
+void stock_messages_free(void)
 {
 	for (size_t i = 0; i < stock.message_count; i++)
 		free(stock.message[i].text);
@@ -67,11 +67,6 @@ void stock_set_verbose(unsigned int verbose_count)
 	stock.verbose_count = verbose_count;
 }
 
-void stock_close(void)
-{
-	messages_forget();
-}
-
 static int run_once(const char *primer, const struct args *words);
 
 /* At the start of a message, because other messages may quote the user's words. */
@@ -92,8 +87,7 @@ static void probe(char *const *argv, const char *option)
 {
 	ARGS_AUTO words = args_of(argv[0], option);
 
-	while (*++argv)
-		args_add(&words, *argv);
+	args_add_list(&words, (const char *const *)argv + 1);
 	(void)run_once(NULL, &words);
 }
 
@@ -154,7 +148,7 @@ static int command_exec(const void *arg)
 	if (!test.count && !commit_check_arm(argv))
 		return STOCK_FAILED;
 	output_end(STOCK_OK);
-	stock_close();
+	stock_messages_free();
 	/* Or lvm warns of a descriptor that it has inherited, /dev/mapper/control. */
 	dm_hold_control_dev(0);
 	dm_lib_release();
@@ -258,12 +252,12 @@ static int run_once(const char *primer, const struct args *words)
 	char *line = line_of(words, 0);
 	int code;
 
-	messages_forget();
+	stock_messages_free();
 	if (!line)
 		return run_in_child(words);
 	/* Newer LVM prints reports through our libdevmapper, and keeps a log function of ours. */
 	dm_log_with_errno_init(NULL);
-	code = lvm_here_call(primer, line, message_keep, messages_forget);
+	code = lvm_here_call(primer, line, message_keep, stock_messages_free);
 	free(line);
 	if (code != -ELIBACC)
 		return code;
@@ -321,7 +315,7 @@ int stock_run_by(lvm_exec_fn *exec, const struct args *words)
 	struct cm_errmsg err;
 	int r;
 
-	messages_forget();
+	stock_messages_free();
 	r = exec((const char *const *)words->word, words->count, message_take, &err);
 	if (r && !stock.message_count)
 		message_take(LVM2_LOG_ERROR, err.text);

@@ -24,6 +24,12 @@
 #define STOCK_INVALID 3
 #define STOCK_FAILED 5
 
+/* A command on several LVs ends with the worst of their codes. */
+static inline int stock_worst(int code, int other)
+{
+	return other > code ? other : code;
+}
+
 /* A single -q is the only way to override log/silent=1 in lvm.conf. */
 #define STOCK_NOT_SILENT "--quiet"
 
@@ -90,6 +96,6 @@ void stock_set_verbose(unsigned int verbose_count);
 int stock_run_quietly(const struct args *words);
 
 /* Free the messages. Harmless when nothing was run. */
-void stock_close(void);
+void stock_messages_free(void);
 
 #endif

@@ -25,9 +25,8 @@ static struct sockaddr_un address = { .sun_family = AF_UNIX };
 static char *real_socket;
 static pid_t server;
 
-[[noreturn]] static void server_end(int signal_number)
+[[noreturn]] static void server_end(int)
 {
-	(void)signal_number;
 	(void)unlink(address.sun_path);
 	_exit(0);
 }

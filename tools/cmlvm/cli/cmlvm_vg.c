@@ -16,7 +16,6 @@
 #include "lib/metadata/move.h"
 #include "lib/metadata/store_layer.h"
 #include "lib/mirror/mir_line.h"
-#include "lib/mirror/stale_mark.h"
 #include "tools/cmlvm/cli/cmlvm_commit_check.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
@@ -330,7 +329,7 @@ static bool mirror_find_cached(const char *name, const struct opts *opts, struct
 	struct cm_errmsg err;
 	struct vg_model *model = text ? vg_model_parse(text, path.vg, &err) : NULL;
 	struct dmdev_info info;
-	struct mir *mir = NULL;
+	MIR_AUTO *mir = NULL;
 
 	if (model && !mir_any_from_tree(model->tree, path.vg, path.lv, &mir, &err) &&
 	    !mir->is_plain && !mir->move && !mir->snapshot_count && mir->is_visible &&
@@ -351,7 +350,6 @@ static bool mirror_find_cached(const char *name, const struct opts *opts, struct
 		lv->is_core_log = !mir->has_log;
 		lv->is_active_here = info.exists;
 	}
-	mir_free(mir);
 	vg_model_free(model);
 	free(text);
 	return lvs->count;
@@ -388,6 +386,12 @@ int vg_lvs_find(const struct opts *opts, struct vg_lvs *lvs)
 	return lvs_of(opts, "select", opts->positional, opts->positional_count, lvs);
 }
 
+int vg_lvs_find_named(const struct opts *opts, const char *const *names, size_t count,
+		      struct vg_lvs *lvs)
+{
+	return lvs_of(opts, "", names, count, lvs);
+}
+
 static void vg_row(void *names, char **field)
 {
 	args_add_once(names, field[0]);
@@ -417,7 +421,7 @@ int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs)
 	*lvs = (struct vg_lvs){ NULL, 0 };
 	one = names.count ? lvs_of(opts, "", (const char *const *)names.word, names.count, lvs) :
 			    STOCK_OK;
-	return one > code ? one : code;
+	return stock_worst(code, one);
 }
 
 const struct vg_lv *vg_lvs_get(const struct vg_lvs *lvs, const char *vg, const char *name)
@@ -505,23 +509,12 @@ bool vg_lv_is_locked_shared(const struct vg_lv *lv, const struct opts *opts)
 	       mode == LVMLOCKD_SH;
 }
 
-/* That a device is not there is an answer, not an error to print. */
-static void dm_log_nothing(int level, const char *file, int line, int dm_errno, const char *fmt,
-			   ...)
-{
-	(void)level;
-	(void)file;
-	(void)line;
-	(void)dm_errno;
-	(void)fmt;
-}
-
 /* Run a dm task by name; NULL when the device does not exist or device-mapper does not answer. */
 static struct dm_task *kernel_ask(int type, const char *dm_name, struct dm_info *info)
 {
 	struct dm_task *task;
 
-	dm_log_with_errno_init(dm_log_nothing);
+	dmdev_log_to(NULL);	/* That a device is not there is an answer, not an error. */
 	task = dm_task_create(type);
 	if (!task)
 		return NULL;

@@ -73,6 +73,10 @@ struct vg_lvs {
  * freed with vg_lvs_free().
  */
 int vg_lvs_find(const struct opts *opts, struct vg_lvs *lvs);
+/* The same for @count @names in place of the arguments and of --select. */
+int vg_lvs_find_named(const struct opts *opts, const char *const *names, size_t count,
+		      struct vg_lvs *lvs);
+
 /* The same for a command that takes VGs: all visible LVs of the VGs that are meant. */
 int vg_lvs_of_vgs_find(const struct opts *opts, struct vg_lvs *lvs);
 /* Appends a copy of @lv, which is not one of them, and returns that. */

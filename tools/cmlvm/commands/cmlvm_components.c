@@ -13,11 +13,10 @@
 /* "LVM-" and the VG's UUID begin the UUID of each device. */
 #define VG_PREFIX_LEN 36
 
-static void name_add(void *names, const char *dm_name, const char *dm_uuid)
+static void name_add(void *names, const char *dm_name, const char *)
 {
 	char *vg = strdupa(dm_name), *lv, *layer;
 
-	(void)dm_uuid;
 	if (dm_split_lvm_name(NULL, NULL, &vg, &lv, &layer) && !*layer)
 		args_add(names, lv);
 }

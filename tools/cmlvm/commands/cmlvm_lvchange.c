@@ -36,17 +36,12 @@ static int change_one(const struct vg_lv *lv, const struct opts *opts)
 
 static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	int code = STOCK_OK, one;
+	int code = STOCK_OK;
 
-	for (size_t i = 0; i < lvs->count; i++) {
-		if (!vg_lv_is_ours(&lvs->lv[i]))
-			continue;
-		one = change_one(&lvs->lv[i], opts);
-		if (one > code)
-			code = one;
-	}
-	one = act_stock_rest("lvchange", opts, "select", lvs);
-	return one > code ? one : code;
+	for (size_t i = 0; i < lvs->count; i++)
+		if (vg_lv_is_ours(&lvs->lv[i]))
+			code = stock_worst(code, change_one(&lvs->lv[i], opts));
+	return stock_worst(code, act_stock_rest("lvchange", opts, "select", lvs));
 }
 
 static bool is_stock(const struct opts *opts)

@@ -32,11 +32,9 @@ static int remove_all(const struct vg_lvs *lvs, const struct opts *opts)
 		one = task_run(&(struct task){ .lv = *lv, .opts = &own, .keeps_lock = has_parent },
 			       lvremove_plan);
 		in_use_release_locks();
-		if (one > code)
-			code = one;
+		code = stock_worst(code, one);
 	}
-	one = act_stock_rest("lvremove", opts, "select", lvs);
-	return one > code ? one : code;
+	return stock_worst(code, act_stock_rest("lvremove", opts, "select", lvs));
 }
 
 static bool is_stock(const struct opts *opts)

@@ -66,7 +66,7 @@ static void plain_activations_prepare(const struct vg_lvs *lvs, const struct opt
 {
 	enum opt_activation activation;
 
-	if (opts_has(opts, "test") || !opts_has(opts, "activate") ||
+	if (opts_has(opts, "test") ||
 	    opts_activation(opts_value(opts, "activate"), &activation) ||
 	    opt_activation_is_off(activation))
 		return;
@@ -103,8 +103,7 @@ static bool may_meet_temporary(const struct vg_lv *lv, const struct opts *opts)
 {
 	enum opt_activation activation;
 
-	if (lv->lock != VG_LOCK_DLM || !opts_has(opts, "activate") ||
-	    opts_activation(opts_value(opts, "activate"), &activation) ||
+	if (lv->lock != VG_LOCK_DLM || opts_activation(opts_value(opts, "activate"), &activation) ||
 	    opt_activation_is_off(activation) || act_is_skipped(lv, activation, opts))
 		return false;
 	if (vg_lv_has_parent(lv) ? !act_is_named(opts, lv) : !mirror_may_be_plain(lv))
@@ -197,11 +196,8 @@ static int run_found(const struct run_command *command, struct opts *opts, char 
 	} else {
 		if (missing != STOCK_OK)
 			stock_messages_print(STOCK_SHOW_ERRORS);
-		code = precheck_command(argv[0], opts);
-		if (code == STOCK_OK)
-			code = command->run(&lvs, opts);
-		if (missing > code)
-			code = missing;
+		code = precheck_command(argv[0], opts) ?: command->run(&lvs, opts);
+		code = stock_worst(code, missing);
 	}
 	if (may_wait && code == STOCK_FAILED && temporaries_await(&lvs, opts, true))
 		code = LOOK_AGAIN;

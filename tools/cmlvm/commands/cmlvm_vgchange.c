@@ -34,11 +34,11 @@ static bool is_first_of_vg(const struct vg_lvs *lvs, size_t index)
 /* The LVs of VG @vg; points into @lvs' copies, free with vg_lvs_free(). */
 static struct vg_lvs lvs_of_vg(const struct vg_lvs *lvs, const char *vg)
 {
-	struct vg_lvs of_vg = { cmlvm_alloc(lvs->count, sizeof(*lvs->lv)), 0 };
+	struct vg_lvs of_vg = {};
 
 	for (size_t i = 0; i < lvs->count; i++)
 		if (!strcmp(lvs->lv[i].vg, vg))
-			of_vg.lv[of_vg.count++] = lvs->lv[i];
+			(void)vg_lvs_add(&of_vg, &lvs->lv[i]);
 	return of_vg;
 }
 
@@ -54,11 +54,10 @@ static void active_print(const struct vg_lvs *of_vg)
 
 static int properties_change(const char *vg, const struct opts *opts)
 {
-	ARGS_AUTO words = {};
+	ARGS_AUTO words = args_of("vgchange");
 
 	if (!opts_has_any(opts, OPTS_COMMON_PROPERTIES))
 		return STOCK_OK;
-	args_add(&words, "vgchange");
 	opts_emit_only(opts, OPTS_COMMON_PROPERTIES " autobackup yes force test " OPTS_EVERYWHERE,
 		       &words);
 	args_add(&words, vg);
@@ -80,14 +79,13 @@ static int vg_change(const struct vg_lvs *of_vg, const struct opts *opts)
 		one = opts_has(opts, "refresh") ? run_refresh(lv, opts) : run_activate(lv, opts);
 		if (one == STOCK_OK)
 			one = lv_ops_of(lv)->monitor(lv, opts);
-		if (one > code)
-			code = one;
+		code = stock_worst(code, one);
 	}
 	one = act_stock_rest("lvchange", opts, "select autoactivation " OPTS_COMMON_PROPERTIES,
 			     of_vg);
 	if (opts_has(opts, "activate"))
 		active_print(of_vg);
-	return one > code ? one : code;
+	return stock_worst(code, one);
 }
 
 /* VGs without ours. Those without any LV are not in the list and have nothing to activate. */
@@ -95,7 +93,6 @@ static int stock_vgs_change(const struct vg_lvs *lvs, const struct opts *opts)
 {
 	ARGS_AUTO words = args_of("vgchange");
 	unsigned int vg_count = 0;
-	int code = STOCK_OK;
 
 	opts_emit_without(opts, "select", &words);
 	for (size_t i = 0; i < lvs->count; i++) {
@@ -104,9 +101,7 @@ static int stock_vgs_change(const struct vg_lvs *lvs, const struct opts *opts)
 		args_add(&words, lvs->lv[i].vg);
 		vg_count++;
 	}
-	if (vg_count)
-		code = stock_spawn(&words);
-	return code;
+	return vg_count ? stock_spawn(&words) : STOCK_OK;
 }
 
 static bool is_event_skipped(const struct opts *opts)
@@ -123,21 +118,18 @@ static bool is_event_skipped(const struct opts *opts)
 
 static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	int one, code;
+	int code;
 
 	if (is_event_skipped(opts))
 		return STOCK_OK;
 	code = stock_vgs_change(lvs, opts);
 	for (size_t i = 0; i < lvs->count; i++) {
-		struct vg_lvs of_vg;
+		VG_LVS_AUTO of_vg = {};
 
 		if (!is_first_of_vg(lvs, i) || !vg_holds_ours(lvs, lvs->lv[i].vg))
 			continue;
 		of_vg = lvs_of_vg(lvs, lvs->lv[i].vg);
-		one = vg_change(&of_vg, opts);
-		vg_lvs_free(&of_vg);
-		if (one > code)
-			code = one;
+		code = stock_worst(code, vg_change(&of_vg, opts));
 	}
 	return code;
 }
@@ -158,9 +150,8 @@ static bool is_stock(const struct opts *opts)
 	return !opts_has_any(opts, "activate refresh monitor") || names_lv(opts);
 }
 
-static void start_cancel(void *ctx, const char *vg)
+static void start_cancel(void *, const char *vg)
 {
-	(void)ctx;
 	autostart_cancel_mirrors(vg);
 	autostart_forget(vg);
 }

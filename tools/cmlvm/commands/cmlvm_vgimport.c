@@ -15,12 +15,11 @@
 #define FIELDS "vg_name,vg_uuid,vg_lock_type,vg_lock_args,vg_exported"
 enum { NAME, UUID, LOCK_TYPE, LOCK_ARGS, EXPORTED };
 
-static void lockspace_start(void *ctx, char **field)
+static void lockspace_start(void *, char **field)
 {
 	struct lvmlockd_lv vg;
 	struct cm_errmsg err;
 
-	(void)ctx;
 	if (!*field[EXPORTED] ||
 	    strcmp(field[LOCK_TYPE], "dlm") != 0)
 		return;

@@ -38,7 +38,7 @@ static int holds_check(const char *vg, const struct opts *opts)
 
 static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 {
-	ARGS_AUTO words = {};
+	ARGS_AUTO words = args_of("vgreduce");
 	int code = lvs->count ? holds_check(lvs->lv->vg, opts) : STOCK_OK;
 
 	interrupts_defer();
@@ -53,7 +53,6 @@ static int reduce(const struct vg_lvs *lvs, const struct opts *opts)
 		fprintf(stderr, "  Interrupted: %s is not reduced.\n", opts->positional[0]);
 		return STOCK_FAILED;
 	}
-	args_add(&words, "vgreduce");
 	opts_emit_without(opts, "", &words);
 	args_add(&words, opts->positional[0]);
 	return stock_spawn(&words);

@@ -91,7 +91,7 @@ static int vgs_remove(const struct vg_lvs *lvs, const struct args *named, const 
 int cmd_vgremove(struct opts *opts)
 {
 	ARGS_AUTO vgs = {};
-	struct vg_lvs lvs;
+	VG_LVS_AUTO lvs = {};
 	int code;
 
 	if ((!opts->positional_count && !opts_has(opts, "select")) || opts_has(opts, "test"))
@@ -102,6 +102,5 @@ int cmd_vgremove(struct opts *opts)
 	code = vgs_remove(&lvs, &vgs, opts);
 	for (size_t i = 0; code == STOCK_OK && i < vgs.count; i++)
 		removal_announce(vgs.word[i]);
-	vg_lvs_free(&lvs);
 	return code;
 }

@@ -55,24 +55,13 @@ int wipe_signatures(const char *path, const char *shown, bool is_yes)
 
 int wipe_start(const char *path, const char *shown)
 {
-	void *zeroes = NULL;
+	_Alignas(START_BYTES) char zeroes[START_BYTES] = {};
 	int rc = 0, fd = open(path, O_RDWR | O_DIRECT | O_EXCL | O_CLOEXEC);
 
-	if (fd < 0) {
-		rc = -errno;
-		goto out;
-	}
-	if (posix_memalign(&zeroes, START_BYTES, START_BYTES)) {
-		rc = -ENOMEM;
-		goto out_close;
-	}
-	memset(zeroes, 0, START_BYTES);
-	if (pwrite(fd, zeroes, START_BYTES, 0) != START_BYTES || fdatasync(fd) < 0)
+	if (fd < 0 || pwrite(fd, zeroes, START_BYTES, 0) != START_BYTES || fdatasync(fd) < 0)
 		rc = errno ? -errno : -EIO;
-	free(zeroes);
-out_close:
-	close(fd);
-out:
+	if (fd >= 0)
+		close(fd);
 	if (rc)
 		fprintf(stderr, "  Zeroing the start of %s (%s) failed: %s.\n", shown, path,
 			strerror(-rc));

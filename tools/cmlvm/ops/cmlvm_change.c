@@ -29,24 +29,18 @@ bool change_find_name(const struct opts *opts, const char *name, struct vg_lv *l
 {
 	struct lv_path path;
 	ARGS_AUTO word = {};
-	struct opts one;
 	VG_LVS_AUTO lvs = {};
-	bool is_found;
 
 	/* "lv" alone is one of the default VG; lvs would take it for a VG. */
 	if (resolve_lv(name, NULL, &path))
 		args_addf(&word, "%s/%s", path.vg, path.lv);
 	else
 		args_add(&word, name);
-	opts_without(opts, "select", &one);
-	one.positional = (const char **)word.word;
-	one.positional_count = 1;
-	is_found = strchr(word.word[0], '/') && !resolve_vg(word.word[0], path.vg) &&
-		   vg_lvs_find(&one, &lvs) == STOCK_OK && lvs.count == 1;
-	if (is_found)
-		*lv = lvs.lv[0];
-	free(one.given);
-	return is_found;
+	if (!strchr(word.word[0], '/') || resolve_vg(word.word[0], path.vg) ||
+	    vg_lvs_find_named(opts, (const char *const *)word.word, 1, &lvs) || lvs.count != 1)
+		return false;
+	*lv = lvs.lv[0];
+	return true;
 }
 
 bool change_find_in(const struct opts *opts, const char *vg, const char *name, struct vg_lv *lv)
@@ -124,11 +118,10 @@ static void failures_await(const struct lv_change *change, size_t count, const s
 	uint64_t end_ms = cm_clock_ms() + LEG_NOTICE_MS;
 
 	for (size_t i = 0; model && model->is_partial && i < count; i++) {
-		struct mir *mir = vg_model_mir(model, change[i].lv);
+		MIR_AUTO *mir = vg_model_mir(model, change[i].lv);
 
 		while (mir && has_unnoticed_failure(mir) && cm_clock_ms() < end_ms)
 			(void)poll(NULL, 0, NOTICE_STEP_MS);
-		mir_free(mir);
 	}
 }
 

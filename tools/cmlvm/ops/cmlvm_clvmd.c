@@ -24,25 +24,12 @@
 #define FULL_PAUSES 150
 #define FULL_PAUSE_MS 2000
 #define STATUS_TIMEOUT_S 10
+#define OTHERS_MAX 16
 
-struct node_result {
-	int nodeid;
-	int result;
-	char name[64];
-	char text[512];
-};
-
-/*
- * The reply while it arrives: only the object being read is kept, failed ones are printed at its
- * end. The daemon's first line tells of the first one, and names all that say the same.
- */
-struct answer {
-	struct node_result now, first;
-	unsigned int other_count;
-	char other[16][512];
-	struct args line; /* of the stock command that a change ran */
-	struct clvmd_room room;
-};
+static int result_of(const struct object *node)
+{
+	return (int)strtol(object_get(node, "result"), NULL, 10);
+}
 
 /* What is wrong with the cluster as a whole each node says in words of its own. */
 static bool is_of_cluster(int code)
@@ -51,48 +38,10 @@ static bool is_of_cluster(int code)
 	       code == CM_E_CLU_NO_FENCING;
 }
 
-static bool is_told(const struct answer *answer, const struct node_result *now)
+static bool is_told(const struct object *first, const struct object *node)
 {
-	return !strcmp(now->text, answer->first.text) ||
-	       (now->result == answer->first.result && is_of_cluster(now->result));
-}
-
-static void node_report(struct answer *answer)
-{
-	struct node_result *now = &answer->now;
-
-	if (now->nodeid && now->result) {
-		if (!answer->first.nodeid)
-			answer->first = *now;
-		else if (!is_told(answer, now) &&
-			 answer->other_count < CM_ARRAY_COUNT(answer->other))
-			snprintf(answer->other[answer->other_count++], sizeof(answer->other[0]),
-				 "%s: %.440s", now->name[0] ? now->name : "?", now->text);
-	}
-	memset(now, 0, sizeof(*now));
-}
-
-static void reply_line(void *ctx, const char *key, const char *value)
-{
-	struct answer *answer = ctx;
-	struct node_result *now = &answer->now;
-
-	if (!*key || !strcmp(key, "node"))
-		node_report(answer);
-	if (!strcmp(key, "node"))
-		now->nodeid = (int)strtol(value, NULL, 10);
-	else if (!strcmp(key, "name"))
-		snprintf(now->name, sizeof(now->name), "%s", value);
-	else if (!strcmp(key, "result"))
-		now->result = (int)strtol(value, NULL, 10);
-	else if (!strcmp(key, "text"))
-		snprintf(now->text, sizeof(now->text), "%s", value);
-	else if (!strcmp(key, "line"))
-		args_add(&answer->line, value);
-	else if (!strcmp(key, "room") &&
-		 sscanf(value, "%" SCNu64 " %" SCNu32, &answer->room.len_sect,
-			&answer->room.region_sect) != 2)
-		answer->room.len_sect = 0;
+	return !strcmp(object_get(node, "text"), object_get(first, "text")) ||
+	       (result_of(node) == result_of(first) && is_of_cluster(result_of(node)));
 }
 
 static void error_print(int rc, const struct cm_errmsg *err)
@@ -108,10 +57,22 @@ static void error_print(int rc, const struct cm_errmsg *err)
 		fprintf(stderr, "  %s\n", err->text[0] ? err->text : cm_strerror(rc));
 }
 
-static void others_print(const struct answer *answer)
+/* The daemon's first line tells of the first node that has failed, and of all that say the same. */
+static void others_print(const struct reply *answer)
 {
-	for (unsigned int i = 0; i < answer->other_count; i++)
-		fprintf(stderr, "  %s\n", answer->other[i]);
+	const struct object *first = NULL;
+	unsigned int count = 0;
+
+	REPLY_EACH(node, answer, "node") {
+		const char *name = object_get(node, "name");
+
+		if (!object_number(node, "node") || !result_of(node))
+			continue;
+		first = first ?: node;
+		if (!is_told(first, node) && count++ < OTHERS_MAX)
+			fprintf(stderr, "  %.63s: %.440s\n", *name ? name : "?",
+				object_get(node, "text"));
+	}
 }
 
 /* The verb and the mirror it is for, in @request of CTL_REQ_MAX bytes. */
@@ -124,17 +85,14 @@ static int request_begin(char *request, const char *verb, const char *vg, const 
 	return rc ? rc : ctl_req_add(request, CTL_REQ_MAX, "lv", lv);
 }
 
-static int request_send(const char *request, struct answer *answer, struct cm_errmsg *err)
+static int request_send(const char *request, struct reply *answer, struct cm_errmsg *err)
 {
 	int rc;
 
 	do {
-		args_free(&answer->line);
-		*answer = (struct answer){ 0 };
-		rc = ctl_client_call(CLVMD_SOCKET, request, CALL_TIMEOUT_S, reply_line, answer,
-				     err);
+		reply_free(answer);
+		rc = ctl_client_call(CLVMD_SOCKET, request, CALL_TIMEOUT_S, reply_add, answer, err);
 	} while (agent_may_repeat(rc));
-	node_report(answer);
 	return rc;
 }
 
@@ -147,7 +105,7 @@ static bool is_lock_conflict(int rc)
 static int request_run(const char *verb, const char *vg, const char *lv, const char *more,
 		       const struct vg_lv *awaited, bool is_for_user)
 {
-	struct answer answer = { 0 };
+	REPLY_AUTO answer = {};
 	struct cm_errmsg err = { "" };
 	char request[CTL_REQ_MAX];
 	int rc = request_begin(request, verb, vg, lv);
@@ -171,18 +129,12 @@ static int request_run(const char *verb, const char *vg, const char *lv, const c
 		error_print(rc, &err);
 	if (rc && rc != -ETXTBSY)	/* a node has it exclusively, and so all others fail */
 		others_print(&answer);
-	args_free(&answer.line);
 	return rc;
 }
 
 int clvmd_request(const char *verb, const char *vg, const char *lv, const char *more)
 {
 	return request_run(verb, vg, lv, more, NULL, false);
-}
-
-static const char *scope_arg(enum clvmd_scope scope)
-{
-	return scope == CLVMD_ALL ? " scope=all" : " scope=local";
 }
 
 int clvmd_status(struct reply *status, struct cm_errmsg *err)
@@ -293,7 +245,8 @@ int clvmd_activate(const struct vg_lv *lv, enum clvmd_scope scope, enum clvmd_ac
 
 int clvmd_deactivate(const char *vg, const char *lv, enum clvmd_scope scope)
 {
-	return clvmd_request("deactivate", vg, lv, scope_arg(scope));
+	return clvmd_request("deactivate", vg, lv,
+			     scope == CLVMD_ALL ? " scope=all" : " scope=local");
 }
 
 int clvmd_monitor(const char *vg, const char *lv, bool is_on)
@@ -346,23 +299,21 @@ static bool is_noise(const char *line)
 	return false;
 }
 
-/* Stock lvm warns of a missing PV each time it looks at it. */
-static bool is_repeated(const struct args *lines, size_t index)
-{
-	for (size_t i = 0; i < index; i++)
-		if (!strcmp(lines->word[i], lines->word[index]))
-			return true;
-	return false;
-}
-
 /* Stock lvm's answers go to stdout, its warnings, and all it says of a failure, to stderr. */
-static void lines_print(const struct change_listener *listener, const struct args *lines, int rc,
+static void lines_print(const struct change_listener *listener, const struct reply *answer, int rc,
 			const char *said)
 {
-	for (size_t i = 0; i < lines->count; i++) {
-		const char *line = lines->word[i] + strspn(lines->word[i], " ");
+	ARGS_AUTO lines = {};
 
-		if (is_noise(line) || is_repeated(lines, i) || (rc && strstr(said, line)))
+	/* Stock lvm warns of a missing PV each time it looks at it. */
+	REPLY_EACH(object, answer, "line")
+		for (size_t i = 0; i < object->count; i++)
+			if (!strcmp(object->pair[i].key, "line"))
+				args_add_once(&lines, object->pair[i].value);
+	for (size_t i = 0; i < lines.count; i++) {
+		const char *line = lines.word[i] + strspn(lines.word[i], " ");
+
+		if (is_noise(line) || (rc && strstr(said, line)))
 			continue;
 		if (!rc && listener && listener->line)
 			listener->line(listener->ctx, line);
@@ -390,7 +341,7 @@ static void change_error_print(const struct lv_change *change, int rc,
 }
 
 /* After giving way to an extension, the change's first freeze may still be ending: -EAGAIN. */
-static int change_repeat(const char *request, struct answer *answer, struct cm_errmsg *err)
+static int change_repeat(const char *request, struct reply *answer, struct cm_errmsg *err)
 {
 	int repeats = 0, pauses = 0;
 
@@ -406,10 +357,21 @@ static int change_repeat(const char *request, struct answer *answer, struct cm_e
 	}
 }
 
+static bool room_read(const struct reply *answer, struct clvmd_room *room)
+{
+	struct clvmd_room read;
+
+	if (!answer->count || sscanf(object_get(answer->object, "room"), "%" SCNu64 " %" SCNu32,
+				     &read.len_sect, &read.region_sect) != 2 || !read.len_sect)
+		return false;
+	*room = read;
+	return true;
+}
+
 int clvmd_change(const struct lv_change *change, size_t count,
 		 const struct change_listener *listener)
 {
-	struct answer answer = { 0 };
+	REPLY_AUTO answer = {};
 	struct cm_errmsg err = { "" };
 	char request[CTL_REQ_MAX];
 	int rc = change_request(change, count, request);
@@ -422,16 +384,12 @@ int clvmd_change(const struct lv_change *change, size_t count,
 	/* Another node may have taken the same step. */
 	if (rc == -EALREADY && change->kind && !strcmp(change->kind, "move"))
 		rc = 0;
-	if (rc && listener && listener->room && answer.room.len_sect) {
-		*listener->room = answer.room;
-		goto out;
-	}
-	lines_print(listener, &answer.line, rc, err.text);
+	if (rc && listener && listener->room && room_read(&answer, listener->room))
+		return rc;
+	lines_print(listener, &answer, rc, err.text);
 	if (rc) {
 		change_error_print(change, rc, &err);
 		others_print(&answer);
 	}
-out:
-	args_free(&answer.line);
 	return rc;
 }

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "lib/metadata/pv_place.h"
-#include "lib/mirror/failure_domain.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/cli/cmlvm_vg.h"

@@ -53,12 +53,9 @@ static bool part_refuses(const char *vg, const char *part, const struct opts *op
 	const struct lv_node *owner = lv_owner(vg_model_lv(metadata_model_quietly(vg, opts), part));
 	char name[2 * VG_NAME_MAX + 2];
 	VG_LVS_AUTO lvs = {};
-	struct opts named = *opts;
 
 	(void)snprintf(name, sizeof(name), "%s/%s", vg, owner ? owner->name : part);
-	named.positional = (const char *[]){ name };
-	named.positional_count = 1;
-	(void)vg_lvs_find(&named, &lvs);
+	(void)vg_lvs_find_named(opts, (const char *[]){ name }, 1, &lvs);
 	return lvs.count && lvs.lv->lock == VG_LOCK_DLM && lv_refuses(lvs.lv, opts, DO_REUSE_LUN);
 }
 
@@ -82,6 +79,6 @@ bool former_pv_refuses(const struct opts *opts)
 		is_refused = part_refuses(search.parts.word[i], search.parts.word[i + 1], opts);
 	args_free(&search.parts);
 	commit_check_forget_failure();	/* these commands also mend what fails a report */
-	stock_close();
+	stock_messages_free();
 	return is_refused;
 }

@@ -197,19 +197,15 @@ static bool scope_refuses(struct scope *s)
 {
 	VG_LVS_AUTO lvs = {};
 	bool is_refused = false;
-	struct opts named;
 
-	opts_without(&s->opts, "select", &named);
-	named.positional = (const char **)s->names.word;
-	named.positional_count = s->names.count;
 	if (s->is_by_vg)
 		(void)vg_lvs_of_vgs_find(&s->opts, &lvs);
 	else if (s->names.count)
-		(void)vg_lvs_find(&named, &lvs);
+		(void)vg_lvs_find_named(&s->opts, (const char *const *)s->names.word,
+					s->names.count, &lvs);
 	for (size_t i = 0; i < lvs.count && !is_refused; i++)
 		is_refused = task_refuses(&(struct task){
 			lvs.lv[i], &s->opts, .keeps_lock = !s->lvm_locks }, guard_plan);
-	free(named.given);
 	return is_refused;
 }
 
@@ -225,6 +221,6 @@ bool guard_refuses(const struct opts *opts)
 	is_refused = scope_refuses(&s) || !in_use_keep_across_exec();
 	args_free(&s.names);
 	args_free(&s.pvs);
-	stock_close();
+	stock_messages_free();
 	return is_refused;
 }

@@ -27,11 +27,8 @@ static void lock_keep(const struct lvmlockd_lv *lv, int fd)
 	struct held_lock *lock = cmlvm_alloc(1, sizeof(*lock));
 
 	*lock = (struct held_lock){ held_locks, {}, fd };
-	args_add(&lock->names, lv->vg_name);
-	args_add(&lock->names, lv->vg_lock_args);
-	args_add(&lock->names, lv->lv_name);
-	args_add(&lock->names, lv->lv_uuid);
-	args_add(&lock->names, lv->lv_lock_args);
+	args_add_all(&lock->names, lv->vg_name, lv->vg_lock_args, lv->lv_name, lv->lv_uuid,
+		     lv->lv_lock_args);
 	held_locks = lock;
 }
 

@@ -19,12 +19,11 @@ bool inactive_origin_refuses(const struct opts *opts)
 int inactive_change(const struct vg_lv *lv, const struct opts *opts)
 {
 	struct lv_check check = { .lv = lv, .opts = opts, .keeps_lock = true };
-	ARGS_AUTO words = {};
+	ARGS_AUTO words = args_of(opts->argv[0]);
 	int code;
 
 	if (lv_check_refuses(&check, DO_CHANGE_INACTIVE))
 		return STOCK_FAILED;
-	args_add(&words, opts->argv[0]);
 	opts_emit_without(opts, "verbose debug", &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	opts_emit_positional(opts, 1, &words);

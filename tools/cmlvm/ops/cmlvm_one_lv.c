@@ -25,13 +25,11 @@ int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	/* Active by stock lvm, it is dmeventd's to watch, and not by liblvm2cmd. */
 	if (!strncmp(option, "-a", 2) || !strncmp(option, "-Ka", 3) ||
-	    !strcmp(option, "--refresh") || !strcmp(option, "--resync")) {
-		code = stock_spawn(&words);
-	} else {
-		code = stock_run(&words, NULL, NULL);
-		if (code != STOCK_OK)
-			stock_messages_print(STOCK_SHOW_ALL);
-	}
+	    !strcmp(option, "--refresh") || !strcmp(option, "--resync"))
+		return stock_spawn(&words);
+	code = stock_run(&words, NULL, NULL);
+	if (code != STOCK_OK)
+		stock_messages_print(STOCK_SHOW_ALL);
 	return code;
 }
 

@@ -2,8 +2,8 @@
 #include "tools/cmlvm/ops/cmlvm_states.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
-#include <time.h>
 
 #include "lib/daemon/legs_ctl.h"
 #include "lib/daemon/witness.h"
@@ -88,15 +88,9 @@ bool states_allow_stock(const struct mirror_states *states, struct cm_errmsg *er
 /* LVM also treats a visible PV as missing while it is flagged. */
 static bool has_visible_leg(const struct mir *mir)
 {
-	for (const struct mir_sub *leg = mir->leg; leg < mir->leg + mir->leg_count; leg++) {
-		bool is_visible = true;
-
-		for (const struct mir_seg *seg = leg->seg; seg < leg->seg + leg->seg_count; seg++)
-			for (uint32_t i = 0; i < seg->area_count; i++)
-				is_visible &= *seg->area[i].pv_device == '/';
-		if (is_visible)
+	for (uint32_t nr = 0; nr < mir->leg_count; nr++)
+		if (mir_sub_is_visible(&mir->leg[nr]))
 			return true;
-	}
 	return false;
 }
 
@@ -118,7 +112,6 @@ bool states_allow_stock_repair(const struct mirror_states *states)
 /* If this does not succeed, clvmd refuses to remove them. */
 void states_fail_unreadable(const struct mirror_states *states)
 {
-	static const struct timespec step = { .tv_nsec = 100L * 1000000 };
 	const struct leg_view *view = &states->view;
 	uint32_t legs = view->unconfirmed;
 	struct legs_report report;
@@ -131,6 +124,6 @@ void states_fail_unreadable(const struct mirror_states *states)
 		if (legs_ctl_status(CMIRRORD_SOCKET, states->mir->log_uuid, &report, &ignored) ||
 		    !(legs_written(&report.status.states) & legs))
 			return;
-		(void)nanosleep(&step, NULL);
+		(void)poll(NULL, 0, 100);
 	}
 }

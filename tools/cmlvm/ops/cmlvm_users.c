@@ -72,11 +72,6 @@ static bool users_ask(const char *verb, const struct vg_lv *lv, struct users *us
 	return false;
 }
 
-static bool users_read(const struct vg_lv *lv, struct users *users)
-{
-	return users_ask("lv-use", lv, users);
-}
-
 bool users_find_opener(const struct vg_lv *origin, struct lv_user *node)
 {
 	struct users users;
@@ -94,7 +89,7 @@ bool users_find_owner(const struct vg_lv *lv, const struct opts *opts, struct lv
 	if (lv->lock != VG_LOCK_DLM || lv->is_active_here || change_is_live(lv))
 		return false;
 	if ((vg_lv_has_parent(lv) && !change_find_in(opts, lv->vg, vg_lv_top(lv), &top)) ||
-	    !users_read(&top, &users))
+	    !users_ask("lv-use", &top, &users))
 		return false;
 	*owner = users.exclusive;
 	return users.count == 1 && owner->nodeid;
@@ -106,7 +101,7 @@ enum users_wait users_await_temporary(const struct vg_lv *lv, uint32_t limit_s, 
 	struct cm_errmsg ignored;
 	struct users users;
 
-	for (unsigned int round = 0; users_read(lv, &users); round++) {
+	for (unsigned int round = 0; users_ask("lv-use", lv, &users); round++) {
 		if (!users.temporary.nodeid && !users.count)
 			return round ? USERS_LEFT : USERS_NONE;
 		if (users.count || interrupts_seen())

@@ -147,7 +147,7 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 {
 	const char *word = opts_value(opts, "monitor");
 	enum vg_lv_mode mode = word ? vg_lv_mode_here(lv) : VG_LV_INACTIVE;
-	ARGS_AUTO words = {};
+	ARGS_AUTO words = args_of("lvchange");
 
 	if (mode == VG_LV_INACTIVE || act_is_dry_run(lv, opts) ||
 	    (mode == VG_LV_CLUSTERED && !lv->is_mirror))
@@ -158,7 +158,6 @@ int act_monitor(const struct vg_lv *lv, const struct opts *opts)
 		      "is 0 in lvm.conf.\n", stderr);
 	if (mode == VG_LV_CLUSTERED)
 		return clvmd_monitor(lv->vg, lv->lv, *word != 'n') ? STOCK_FAILED : STOCK_OK;
-	args_add(&words, "lvchange");
 	opts_emit_only(opts, "monitor " OPTS_EVERYWHERE, &words);
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
 	return stock_spawn(&words);

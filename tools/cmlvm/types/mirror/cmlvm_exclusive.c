@@ -19,14 +19,13 @@
 static bool can_run(const struct vg_lv *lv, const struct opts *opts, bool *has_mirrored_log)
 {
 	struct cm_errmsg ignored;
-	struct mir *mir = NULL;
+	MIR_AUTO *mir = NULL;
 	const struct vg_model *model = metadata_model(lv->vg, opts);
 	bool is_possible = !model ||
 			   (!mir_from_text(model->text, lv->vg, lv->lv, &mir, &ignored) &&
 			    !log_check_room(mir, &ignored));
 
 	*has_mirrored_log = mir && mir->log_count > 1;
-	mir_free(mir);
 	return is_possible;
 }
 

@@ -100,16 +100,6 @@ static bool is_possible(const struct vg_lv *lv, const struct opts *opts, struct 
 	return false;
 }
 
-/* Always lvextend: another node may have extended the LV since the trial. */
-static int lv_extend(const struct opts *opts)
-{
-	ARGS_AUTO words = args_of("lvextend");
-
-	opts_emit_without(opts, RESIZE_FS_OPTIONS, &words);
-	opts_emit_positional(opts, 0, &words);
-	return spawn_wait("/proc/self/exe", &words);
-}
-
 static int fs_extend(const struct vg_lv *lv, const struct mount *mount)
 {
 	ARGS_AUTO words = args_of(mount->grower->program);
@@ -152,7 +142,8 @@ int fs_grow_run(const char *command, struct opts *opts, const struct vg_lv *lv)
 		return STOCK_FAILED;
 	}
 	interrupts_defer();
+	/* Always lvextend: another node may have extended the LV since the trial. */
 	if (outcome != RESIZE_KEEPS)
-		code = lv_extend(opts);
+		code = fs_lv_resize("lvextend", opts, 0);
 	return code != STOCK_OK || opts_has(opts, "test") ? code : fs_extend(lv, &mount);
 }

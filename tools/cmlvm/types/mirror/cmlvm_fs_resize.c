@@ -38,7 +38,7 @@ static int fsadm(const struct vg_lv *lv, const struct opts *opts, uint64_t size_
 }
 
 /* A reduction gets the size that the file system has got, whatever has happened since the trial. */
-static int lv_resize(const char *command, const struct opts *opts, uint64_t reduced_extents)
+int fs_lv_resize(const char *command, const struct opts *opts, uint64_t reduced_extents)
 {
 	ARGS_AUTO words = args_of(command);
 
@@ -87,7 +87,7 @@ int fs_resize_run(const char *command, struct opts *opts, const struct vg_lv *lv
 		       hand_over_around(&handed, opts, &(struct args){ .word = opts->argv });
 	code = opts_has(opts, "nofsck") ? STOCK_OK : fsadm(lv, opts, 0);
 	if (code == STOCK_OK && outcome == RESIZE_GROWS)
-		code = lv_resize("lvextend", opts, 0);
+		code = fs_lv_resize("lvextend", opts, 0);
 	if (code != STOCK_OK)
 		return code;
 	model = metadata_model(lv->vg, opts);
@@ -96,5 +96,5 @@ int fs_resize_run(const char *command, struct opts *opts, const struct vg_lv *lv
 	if (outcome != RESIZE_SHRINKS)
 		return fsadm(lv, opts, vg_model_lv_bytes(model, vg_model_lv(model, lv->lv)) / 512);
 	return fsadm(lv, opts, size.after_extents * model->src.extent_sect) ?:
-	       lv_resize(command, opts, size.after_extents);
+	       fs_lv_resize(command, opts, size.after_extents);
 }

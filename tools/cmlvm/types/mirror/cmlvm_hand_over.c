@@ -113,9 +113,8 @@ int hand_over_activate(const struct vg_lv *lv, enum clvmd_scope scope, const cha
 static bool has_asked;
 
 /* LVM prints its questions itself, but not the warnings that belong to them. */
-static void question_observe(int level, const char *line)
+static void question_observe(int, const char *line)
 {
-	(void)level;
 	has_asked |= !strncmp(line, "Accepted input:", strlen("Accepted input:"));
 	if ((!strncmp(line, "WARNING: ", strlen("WARNING: ")) || strstr(line, "WILL DESTROY")) &&
 	    !strstr(line, " lock in lvmlockd"))
@@ -128,10 +127,9 @@ static void question_observe(int level, const char *line)
  */
 static int command_validate(struct args *command, const struct opts *opts)
 {
-	ARGS_AUTO words = {};
+	ARGS_AUTO words = args_of_list((const char *const *)command->word);
 	int code;
 
-	args_add_list(&words, (const char *const *)command->word);
 	args_add(&words, "--test");
 	if (!opts_has(opts, "yes") && stock_can_ask(&words))
 		stock_observe(question_observe);
@@ -206,20 +204,17 @@ static int command_run(struct vg_lv *lv, const struct mir *before, const struct 
 
 int hand_over_around(struct vg_lv *lv, const struct opts *opts, const struct args *words)
 {
-	ARGS_AUTO command = {};
-	struct mir *before = NULL;
+	ARGS_AUTO command = args_of_list((const char *const *)words->word);
+	MIR_AUTO *before = NULL;
 	int code = STOCK_OK;
 
 	if (opts_has(opts, "test"))
 		return stock_spawn(words);
-	args_add_list(&command, (const char *const *)words->word);
 	if (stores_are_mirrored(lv, opts, NULL)) {
 		before = vg_model_mir(metadata_model(lv->vg, opts), lv->lv);
 		code = command_validate(&command, opts);
 	}
-	code = code ?: command_run(lv, before, opts, &command);
-	mir_free(before);
-	return code;
+	return code ?: command_run(lv, before, opts, &command);
 }
 
 bool hand_over_is_needed(const struct opts *opts, struct vg_lv *lv)

@@ -5,10 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/format/disk.h"
 #include "lib/metadata/move.h"
-#include "lib/mirror/mir_legs.h"
-#include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"

@@ -38,8 +38,7 @@ static int probe_metadata(struct lv_check *check, enum lv_state state)
 	const struct vg_lv *lv = check->lv;
 	const struct vg_model *model = metadata_model(lv->vg, check->opts);
 	const struct lv_node *found;
-	struct mir *mir;
-	bool holds;
+	MIR_AUTO *mir = NULL;
 
 	if (!model)
 		return -1;
@@ -50,9 +49,7 @@ static int probe_metadata(struct lv_check *check, enum lv_state state)
 		return found && mir_src_has_word(found->section, "status", "NOTSYNCED");
 	if (mir_any_from_tree(model->tree, lv->vg, lv->lv, &mir, &check->detail))
 		return false;
-	holds = state == LV_CLVMD_CAN_RUN || log_is_too_long(mir);
-	mir_free(mir);
-	return holds;
+	return state == LV_CLVMD_CAN_RUN || log_is_too_long(mir);
 }
 
 /* Plain LVM would run the mirrored stores together with their origin. */
@@ -96,24 +93,18 @@ static int probe_leg_states(struct lv_check *check, enum lv_state state)
 	}
 }
 
-static bool lacks_legs(struct mir *mir)
-{
-	bool lacks = mir && redundancy_of(mir).legs < redundancy_of(mir).legs_wanted;
-
-	mir_free(mir);
-	return lacks;
-}
-
 static int probe_layout(const struct lv_check *check, enum lv_state state)
 {
 	const struct vg_model *model = metadata_model(check->lv->vg, check->opts);
 	const struct lv_node *lv = vg_model_lv(model, check->lv->lv);
+	MIR_AUTO *mir = NULL;
 
 	if (!lv)
 		return model ? 0 : -1;
 	if (state == LV_STORE_MIRRORED)
 		return lv->type == &lv_type_mirror;
-	return lacks_legs(vg_model_mir(model, lv->name));
+	mir = vg_model_mir(model, lv->name);
+	return mir && redundancy_of(mir).legs < redundancy_of(mir).legs_wanted;
 }
 
 static int probe_scrub(const struct vg_lv *lv)

@@ -14,15 +14,12 @@
 static bool lacks_log_copy(const struct vg_lv *lv, const struct opts *opts)
 {
 	const struct vg_model *model = metadata_model_quietly(lv->vg, opts);
-	struct mir *mir = model && model->is_partial ? vg_model_mir(model, lv->lv) : NULL;
-	bool lacks = false;
+	MIR_AUTO *mir = model && model->is_partial ? vg_model_mir(model, lv->lv) : NULL;
 
-	if (!mir)
-		return false;
-	for (uint32_t i = 0; mir->log_count > 1 && i < mir->log_count; i++)
-		lacks |= !mir_sub_is_complete(&mir->log_copy[i]);
-	mir_free(mir);
-	return lacks;
+	for (uint32_t i = 0; mir && mir->log_count > 1 && i < mir->log_count; i++)
+		if (!mir_sub_is_complete(&mir->log_copy[i]))
+			return true;
+	return false;
 }
 
 bool partial_activation_is_refused(const struct opts *opts)

@@ -14,21 +14,17 @@
 
 /* What can be done to a live mirror, and what says how. All else of lvconvert(8) is refused. */
 #define POSSIBLE                                                                               \
-	" mirrors type mirrorlog corelog repair usepolicies startpoll splitmirrors name "       \
+	"mirrors type mirrorlog corelog repair usepolicies startpoll splitmirrors name "        \
 	"regionsize replace nolocking lockopt "                                                 \
 	"background interval alloc force stripes stripesize noudevsync autobackup debug quiet " \
-	"verbose yes test profile reportformat driverloaded " OPTS_EVERYWHERE " "
+	"verbose yes test profile reportformat driverloaded " OPTS_EVERYWHERE
 
 /* The first option that is not for a live mirror, or NULL. */
 static const char *impossible_find(const struct opts *opts)
 {
-	for (size_t i = 0; i < opts->given_count; i++) {
-		char word[64];
-
-		snprintf(word, sizeof(word), " %s ", opts->given[i].name);
-		if (!strstr(POSSIBLE, word))
+	for (size_t i = 0; i < opts->given_count; i++)
+		if (!words_hold(POSSIBLE, opts->given[i].name))
 			return opts->given[i].name;
-	}
 	return NULL;
 }
 
@@ -80,7 +76,6 @@ static bool is_no_command(const struct opts *opts)
 			     "regionsize startpoll" },
 		{ "mirrorlog", "corelog" },
 	};
-	const char *type = opts_value(opts, "type");
 
 	for (size_t i = 0; i < CM_ARRAY_COUNT(once); i++) {
 		if (opts_count(opts, once[i]) < 2)
@@ -95,8 +90,7 @@ static bool is_no_command(const struct opts *opts)
 			apart[i].option, apart[i].others);
 		return true;
 	}
-	if (!type || strcmp(type, "linear") != 0 ||
-	    !opts_has_any(opts, "mirrors mirrorlog corelog"))
+	if (!opts_is(opts, "type", "linear") || !opts_has_any(opts, "mirrors mirrorlog corelog"))
 		return false;
 	fputs("  --type linear cannot be combined with --mirrors or --mirrorlog.\n", stderr);
 	return true;
@@ -133,13 +127,13 @@ static int options_check(const struct vg_lv *lv, const struct opts *opts)
 static int legs_wanted(const struct vg_lv *lv, const struct opts *opts, unsigned int now,
 		       unsigned int *wanted)
 {
-	const char *type = opts_value(opts, "type"), *mirrors = opts_value(opts, "mirrors");
+	const char *mirrors = opts_value(opts, "mirrors");
 	long count;
 	char *end;
 
 	*wanted = now;
 	if (!mirrors) {
-		if (type && !strcmp(type, "linear"))
+		if (opts_is(opts, "type", "linear"))
 			*wanted = 1;
 		return STOCK_OK;
 	}
@@ -204,9 +198,7 @@ static int plan_log(const struct vg_lv *lv, const struct legs *legs, const struc
 
 static bool wants_core_log(const struct opts *opts)
 {
-	const char *log = opts_value(opts, "mirrorlog");
-
-	return opts_has(opts, "corelog") || (log && !strcmp(log, "core"));
+	return opts_has(opts, "corelog") || opts_is(opts, "mirrorlog", "core");
 }
 
 /* Are at least @count legs on the disks that are named? Prints what is not so. */

@@ -2,9 +2,9 @@
 #include "tools/cmlvm/types/mirror/cmlvm_progress.h"
 
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "base/clock.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
@@ -23,13 +23,6 @@ unsigned int progress_interval_s(const struct opts *opts)
 				   settings_int("activation/polling_interval", POLLING_INTERVAL_S);
 
 	return interval < 1 ? 1 : interval > 86400 ? 86400 : (unsigned int)interval;
-}
-
-static void second_pass(void)
-{
-	struct timespec second = { .tv_sec = 1 };
-
-	nanosleep(&second, NULL);
 }
 
 void progress_text(uint64_t done, uint64_t all, uint64_t done_before, uint64_t elapsed_ms,
@@ -62,7 +55,7 @@ int progress_wait(const struct vg_lv *lv, unsigned int interval_s)
 	struct stall stall = { 0 };
 	char text[96];
 
-	for (;; second_pass()) {
+	for (;; (void)poll(NULL, 0, 1000)) {
 		bool is_due;
 
 		if (!vg_lv_sync(lv, &done, &all)) {

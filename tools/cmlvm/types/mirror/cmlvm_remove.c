@@ -32,18 +32,15 @@ int mirror_defer_discards(const struct vg_lv *lv, const struct opts *opts)
 	const struct vg_model *model = settings_bool("devices/issue_discards", false) &&
 		!opts_has(opts, "test") ? metadata_model(lv->vg, opts) : NULL;
 	ARGS_AUTO words = {};
-	struct mir *mir = model ? vg_model_mir(model, vg_lv_top(lv)) : NULL;
+	MIR_AUTO *mir = vg_model_mir(model, vg_lv_top(lv));
 	char *command = mir ? discards_command(mir, model->pvs, true) : NULL;
-	int code;
 
-	mir_free(mir);
 	if (!command)
 		return STOCK_OK;
 	args_split(&words, command, "\t");
 	opts_emit_only(opts, "autobackup " OPTS_EVERYWHERE, &words);
-	code = stock_run(&words, NULL, NULL);
 	free(command);
-	return code;
+	return stock_run(&words, NULL, NULL);
 }
 
 static bool may_remove_active(const struct vg_lv *lv, const struct opts *opts)

@@ -92,9 +92,8 @@ void repair_avoid(struct convert *c, const struct mir *mir, uint32_t subs)
 	for (; subs; subs &= subs - 1) {
 		const struct mir_sub *sub = mir_sub_at(mir, (uint32_t)__builtin_ctz(subs));
 
-		for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-			for (uint32_t i = 0; i < seg->area_count; i++)
-				args_add(&c->legs.failed_pv, seg->area[i].pv_device);
+		for_each_sub_area(area, sub)
+			args_add(&c->legs.failed_pv, area->pv_device);
 	}
 }
 
@@ -314,16 +313,15 @@ int repair_run(struct convert *c)
 /* The next step learns from the tag how many legs there were, even after a crash. */
 static int lost_legs_tag(const struct convert *c)
 {
-	struct mir *mir = vg_model_mir(metadata_model(c->lv.vg, c->opts), c->lv.lv);
-	int code = mir ? STOCK_OK : STOCK_FAILED;
+	MIR_AUTO *mir = vg_model_mir(metadata_model(c->lv.vg, c->opts), c->lv.lv);
 	char tag[64];
 
-	if (mir && (leg_subs_missing(mir) & mir_real_legs(mir))) {
-		(void)snprintf(tag, sizeof(tag), "--addtag=" REDUNDANCY_TAG "%u", mir->leg_count);
-		code = act_stock("lvchange", tag, &c->lv, c->opts);
-	}
-	mir_free(mir);
-	return code;
+	if (!mir)
+		return STOCK_FAILED;
+	if (!(leg_subs_missing(mir) & mir_real_legs(mir)))
+		return STOCK_OK;
+	(void)snprintf(tag, sizeof(tag), "--addtag=" REDUNDANCY_TAG "%u", mir->leg_count);
+	return act_stock("lvchange", tag, &c->lv, c->opts);
 }
 
 /* A command that is going to be refused must not remove anything. */

@@ -117,12 +117,11 @@ static unsigned int needed_count(const struct replace *r)
 static int tag_change(const struct replace *r, const char *verb, const char *tag)
 {
 	ARGS_AUTO option = {};
-	int code = STOCK_OK;
 
+	if (opts_has(r->convert->opts, "test"))
+		return STOCK_OK;
 	args_addf(&option, "--%stag=%s", verb, tag);
-	if (!opts_has(r->convert->opts, "test"))
-		code = act_stock("lvchange", option.word[0], &r->convert->lv, r->convert->opts);
-	return code;
+	return act_stock("lvchange", option.word[0], &r->convert->lv, r->convert->opts);
 }
 
 /* One for each, because any of them may fail and be removed first. */

@@ -230,24 +230,17 @@ static int lv_plan(struct restore *restore, const struct mir *mir, const struct 
 	return -1;
 }
 
-static int lv_visit(struct restore *restore, const struct dm_config_tree *backup, const char *lv)
+static int lv_visit(struct restore *restore, const struct vg_model *backup, const char *lv)
 {
-	struct mir *mir = NULL, *present = NULL;
-	struct cm_errmsg ignored;	/* LVs of other types are LVM's */
+	MIR_AUTO *mir = vg_model_mir(backup, lv), *present = NULL;
 	const char *name;
-	int r = 0;
 
-	if (mir_any_from_tree(backup, restore->vg, lv, &mir, &ignored))
+	if (!mir || strcmp(mir->lock_type, "dlm") != 0)	/* LVs of other types are LVM's */
 		return 0;
 	name = mir_name_in_tree(restore->present->tree, restore->vg, mir->lv_uuid);
-	if (name &&
-	    mir_any_from_tree(restore->present->tree, restore->vg, name, &present, &ignored))
-		present = NULL;
-	if (!strcmp(mir->lock_type, "dlm"))
-		r = lv_tags_keep(restore, mir, present) ?: lv_plan(restore, mir, present);
-	mir_free(present);
-	mir_free(mir);
-	return r;
+	if (name)
+		present = vg_model_mir(restore->present, name);
+	return lv_tags_keep(restore, mir, present) ?: lv_plan(restore, mir, present);
 }
 
 /* Of all that the tables of @mir and its snapshots depend on. */
@@ -269,7 +262,7 @@ static uint64_t layout_hash(const struct mir *mir)
 static int layout_check(struct restore *restore, const struct vg_model *backup,
 			const struct vg_lv *lv, const struct opts *opts)
 {
-	struct mir *mir = NULL, *present = NULL;
+	MIR_AUTO *mir = NULL, *present = NULL;
 	const char *reason = NULL;
 
 	if (!vg_lv_is_ours(lv) || lv->is_snapshot ||
@@ -283,8 +276,6 @@ static int layout_check(struct restore *restore, const struct vg_model *backup,
 			reason = "may be half merged: activate it to finish the merge first";
 	}
 	cm_err_set(&restore->err, "%s %s", lv->lv, reason ?: "");
-	mir_free(present);
-	mir_free(mir);
 	return reason ? -1 : 0;
 }
 
@@ -328,7 +319,7 @@ static int vg_plan(struct restore *restore, const struct vg_lvs *lvs, const stru
 		/* The LV may hold data by now, and clvmd would remove it. */
 		if (lv_has_tag(lv, MIR_TAG_CREATING))
 			r = lv_tag_set(restore, lv->name, MIR_TAG_CREATING, false);
-		r = r ?: lv_visit(restore, backup->tree, lv->name);
+		r = r ?: lv_visit(restore, backup, lv->name);
 	}
 	vg_model_free(backup);
 	return r;

@@ -75,14 +75,13 @@ static int commit_online(const struct order *o)
 static int offline_edit(const void *ctx, const char *text, char **edited, struct cm_errmsg *err)
 {
 	const struct order *o = ctx;
-	struct mir *now = NULL;
+	MIR_AUTO *now = NULL;
 	int r = mir_from_text(text, o->lv->vg, o->lv->lv, &now, err);
 
 	if (!r && mir_legs_hash(now) != mir_legs_hash(o->states.mir)) {
 		cm_err_set(err, "the legs of %s changed during the command; try again", o->lv->lv);
-		r = -ESTALE;
+		return -ESTALE;
 	}
-	mir_free(now);
 	return r ? r : mir_edit_legs_first(text, o->lv->vg, o->lv->lv, o->first, edited, err);
 }
 

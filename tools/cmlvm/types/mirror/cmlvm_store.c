@@ -28,7 +28,7 @@
 
 bool store_find(const struct vg_lv *snapshot, const struct opts *opts, struct vg_lv *store)
 {
-	struct mir *mir;
+	MIR_AUTO *mir = NULL;
 
 	if (!snapshot->is_snapshot || !vg_lv_is_ours(snapshot))
 		return false;
@@ -42,7 +42,6 @@ bool store_find(const struct vg_lv *snapshot, const struct opts *opts, struct vg
 	store->is_mirror = !mir->is_plain;
 	store->is_core_log = !mir->has_log;
 	store->is_active_here = vg_lv_mode_here(store) != VG_LV_INACTIVE;
-	mir_free(mir);
 	return true;
 }
 
@@ -68,12 +67,6 @@ bool stores_are_mirrored(const struct vg_lv *lv, const struct opts *opts, struct
 	return lv_mirrored_store_next(origin, NULL);
 }
 
-static bool nodes_can_mirror(struct cm_errmsg *why)
-{
-	cm_err_set(why, "that needs clvmd");
-	return clvmd_is_running();
-}
-
 bool stores_can_be_mirrored(const struct vg_lv *lv, uint32_t count, uint32_t legs,
 			    const struct opts *opts, struct cm_errmsg *why)
 {
@@ -83,8 +76,8 @@ bool stores_can_be_mirrored(const struct vg_lv *lv, uint32_t count, uint32_t leg
 	char request[32];
 
 	(void)snprintf(request, sizeof(request), "room count=%u", count);
-	cm_err_set(why, "its VG is unreadable");
-	return vg && nodes_can_mirror(why) &&
+	cm_err_set(why, vg ? "that needs clvmd" : "its VG is unreadable");
+	return vg && clvmd_is_running() &&
 	       !metadata_room_check(vg->text, lv->vg, vgtext_room(vg->pvs), as_legs, why) &&
 	       ctl_client_call(CMIRRORD_SOCKET, request, TIMEOUT_S, NULL, NULL, why) != -ENOSPC;
 }
@@ -153,7 +146,7 @@ static int current_leg_keep(const char *text, const char *vg, const char *name, 
 	const char *leaving[MIR_LEGS_MAX];
 	uint32_t count = 0, kept;
 	struct leg_view view;
-	struct mir *mir;
+	MIR_AUTO *mir = NULL;
 	int r = mir_from_text(text, vg, name, &mir, err);
 
 	if (r)
@@ -165,10 +158,7 @@ static int current_leg_keep(const char *text, const char *vg, const char *name, 
 	cm_err_set(err, "%s is being moved, or may have a stale leg", name);
 	r = mir->move || stale_legs_marked(mir) || rollback_text_is_tagged(text) ? -EBUSY :
 	    leg_source_check(mir, &view, kept, err);
-	if (!r)
-		r = mir_edit_leave(text, vg, name, leaving, count, NULL, edited, err);
-	mir_free(mir);
-	return r;
+	return r ?: mir_edit_leave(text, vg, name, leaving, count, NULL, edited, err);
 }
 
 static int local_store_unmirror(const char *vg, const char *name, const struct opts *opts)
@@ -190,16 +180,13 @@ static int local_store_unmirror(const char *vg, const char *name, const struct o
 static void local_stores_unmirror(const char *vg, const struct opts *opts)
 {
 	const struct vg_model *model = metadata_model_quietly(vg, opts);
-	struct dm_pool *mem = dm_pool_create("stores", 256);
-	bool is_local = model && !*model->lock_args;
-	const char *list = is_local && mem ? store_layers_list(model->text, mem) : NULL;
-	char *rest = list ? dm_pool_strdup(mem, list) : NULL;
+	ARGS_AUTO names = {};
 
-	while (rest) {
-		const char *name = strsep(&rest, "/");
+	if (model && !*model->lock_args)
+		args_split(&names, model->pvs->layered, "/");
+	for (size_t i = 0; i < names.count; i++) {
+		const char *name = names.word[i];
 
-		if (!*name)
-			continue;
 		if (opts_has(opts, "lockopt") || local_store_unmirror(vg, name, opts))
 			(void)fprintf(stderr, "  WARNING: Snapshot %s/%s is mirrored: do not "
 				      "extend, merge or remove it while the VG is local.\n", vg,
@@ -208,8 +195,6 @@ static void local_stores_unmirror(const char *vg, const struct opts *opts)
 			(void)fprintf(stderr, "  " POLICY_SNAPSHOT_WARNING " A local VG cannot "
 				      "mirror %s/%s.\n", vg, name);
 	}
-	if (mem)
-		dm_pool_destroy(mem);
 }
 
 /* LVM checks that no LV is active only if the lock type really changes. */

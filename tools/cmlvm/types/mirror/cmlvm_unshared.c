@@ -18,16 +18,12 @@ static bool misleads_lvm(const struct mir *mir)
 
 static bool has_stale_source(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct mir *mir = vg_model_mir(metadata_model_quietly(lv->vg, opts), vg_lv_top(lv));
-	bool is_stale;
+	MIR_AUTO *mir = vg_model_mir(metadata_model_quietly(lv->vg, opts), vg_lv_top(lv));
 
-	if (!mir)
-		return false;
-	is_stale = misleads_lvm(mir);
-	for (uint32_t i = 0; i < mir->snapshot_count; i++)
-		is_stale |= misleads_lvm(mir->snapshot[i].mirror);
-	mir_free(mir);
-	return is_stale;
+	for (uint32_t i = 0; mir && i < mir->snapshot_count; i++)
+		if (misleads_lvm(mir->snapshot[i].mirror))
+			return true;
+	return misleads_lvm(mir);
 }
 
 bool unshared_refuses(const struct vg_lv *lv, const struct opts *opts)

@@ -56,10 +56,9 @@ static int argument_apply(struct plan *plan, const char *value)
 /* Tags of legs that the mirror no longer has go, too. */
 static int tags_commit(const struct plan *plan, const struct opts *opts)
 {
-	ARGS_AUTO words = {}, wanted = {};
+	ARGS_AUTO words = args_of("lvchange"), wanted = {};
 	int code = STOCK_OK;
 
-	args_add(&words, "lvchange");
 	for (unsigned int i = 0; i < plan->legs.leg_count; i++) {
 		if (!plan->is_wanted[i])
 			continue;

@@ -242,9 +242,8 @@ static int plain_lvs_move(const struct pvmove *move)
 	int code = STOCK_OK;
 
 	for (size_t i = 0; code == STOCK_OK && i < move->plain_lvs.count; i++) {
-		ARGS_AUTO words = {};
+		ARGS_AUTO words = args_of("pvmove");
 
-		args_add(&words, "pvmove");
 		opts_emit_without(move->opts, i + 1 < move->plain_lvs.count ?
 				  "name ignoreactivationskip background" :
 				  "name ignoreactivationskip", &words);
@@ -357,16 +356,13 @@ static int attempt(struct opts *opts, bool is_repeated)
 			       .may_be_done = is_repeated || forward_is_received() };
 	VG_LVS_AUTO lvs = {};
 	const char *vg = move.vg;
-	struct opts of_vg = *opts;
 	int code;
 
 	if (!arguments_read(&move))
 		return is_repeated ? pvmove_give_up(*opts->positional) : BY_PLAIN_LVM;
 	domains_forget();	/* an earlier pass may have taken days */
-	of_vg.positional = &vg;
-	of_vg.positional_count = *vg != '\0';
 	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG's name for an LV's */
-	(void)vg_lvs_find(&of_vg, &lvs);
+	(void)vg_lvs_find_named(opts, &vg, *vg != '\0', &lvs);
 	origins_add_merging(&lvs, opts);
 	for (struct vg_lv *lv = lvs.lv; lv < lvs.lv + lvs.count; lv++)
 		if (lv->is_snapshot && (change_is_live(lv) || stores_are_mirrored(lv, opts, NULL)))

@@ -5,7 +5,6 @@
  * With lvmlockd, plain LVM aborts a move only by its source, and only on the node that runs it.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cmlvm/cli/cmlvm_resolve.h"

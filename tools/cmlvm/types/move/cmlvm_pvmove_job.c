@@ -128,12 +128,10 @@ static bool uses_source(const struct move_job *job, const struct mir *mir)
 	const struct mir_sub *sub;
 
 	for (uint32_t index = 0; (sub = sub_get(mir, index)) != NULL; index++)
-		for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-			for (uint32_t i = 0; i < seg->area_count; i++)
-				if (!strcmp(seg->area[i].pv_uuid, job->source_pv) &&
-				    job->source_sect - seg->area[i].off_sect <
-					    seg->len_sect / seg->area_count)
-					return true;
+		for_each_sub_area(area, sub)
+			if (!strcmp(area->pv_uuid, job->source_pv) &&
+			    job->source_sect - area->off_sect < seg->len_sect / seg->area_count)
+				return true;
 	return false;
 }
 

@@ -175,10 +175,9 @@ static uint32_t subs_select(const struct planner *p, struct move_job *job, FILE 
 
 static bool holds_other_stripe(const struct planner *p, const struct mir_sub *sub, const char *uuid)
 {
-	for (const struct mir_seg *seg = sub->seg; seg < sub->seg + sub->seg_count; seg++)
-		for (uint32_t i = 0; i < seg->area_count; i++)
-			if (!strcmp(seg->area[i].pv_uuid, uuid) && segment_select(p, seg, NULL))
-				return true;
+	for_each_sub_area(area, sub)
+		if (!strcmp(area->pv_uuid, uuid) && segment_select(p, seg, NULL))
+			return true;
 	return false;
 }
 
@@ -301,10 +300,6 @@ static int refuse(const struct planner *p, const char *lv, const char *reason)
 
 static int create_build(struct planner *p, struct move_job *job, uint32_t moving, const char *list)
 {
-	static const char *const fixed[] = {
-		"lvcreate", "--type=linear", "--activate=n", "--setactivationskip=y", "--zero=n",
-		"--wipesignatures=n",
-	};
 	uint32_t legs = moving & ((1U << leg_count(job->mir)) - 1);
 	struct args *words = &job->create;
 	size_t before;
@@ -315,8 +310,8 @@ static int create_build(struct planner *p, struct move_job *job, uint32_t moving
 		return refuse(p, job->lv.lv, "it has 8 legs, and the copy needs one more");
 	if (strlen(job->mir->dm_name) + strlen(MOVE_SUFFIX) >= MIR_DM_NAME_BYTES - 4)
 		return refuse(p, job->lv.lv, "its name is too long for the temporary leg");
-	for (size_t i = 0; i < CM_ARRAY_COUNT(fixed); i++)
-		args_add(words, fixed[i]);
+	args_add_all(words, "lvcreate", "--type=linear", "--activate=n", "--setactivationskip=y",
+		     "--zero=n", "--wipesignatures=n");
 	args_addf(words, "--alloc=%s", p->policy);
 	args_add(words, "--addtag=" MIR_TAG_NEW);
 	args_addf(words, "--addtag=" MOVE_TAG_FROM "%s%s", p->source->uuid, list);

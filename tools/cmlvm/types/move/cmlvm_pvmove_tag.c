@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* cmlvm_pvmove_tag.c - pvmove @tag empties each PV with that tag, and moves nothing among them. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"

@@ -152,22 +152,16 @@ static int legs_set(const struct plan *p, const struct merge *m, const char *mir
 /* lvconvert would not wait for an inactive LV, and would go on waiting after a leg has failed. */
 static bool copy_complete(const struct plan *p, struct merge *m)
 {
-	const struct vg_model *model;
-	struct cm_errmsg ignored;
-	struct mir *store = NULL;
+	MIR_AUTO *store = NULL;
 	enum copy_state state;
 
 	if (join_begin(m->lv, p->opts) || (m->needs_leg && legs_set(p, m, "--mirrors=1")))
 		return false;
 	m->has_new_leg = m->needs_leg;
-	model = metadata_model(p->vg, p->opts);
-	if (!model ||
-	    mir_any_from_tree(model->tree, p->vg, m->snapshot->store.lv_name, &store, &ignored))
-		return false;
+	store = vg_model_mir(metadata_model(p->vg, p->opts), m->snapshot->store.lv_name);
 	while ((state = copy_state_read(store)) == COPY_RUNNING && !interrupts_seen() &&
 	       vg_lv_mode_here(m->lv) != VG_LV_INACTIVE)
 		(void)poll(NULL, 0, POLL_MS);
-	mir_free(store);
 	return state == COPY_DONE;
 }
 
@@ -332,12 +326,11 @@ static bool merge_add(struct plan *p, const struct merge_request *request)
 	const struct vg_model *model = metadata_model(p->vg, p->opts);
 	struct merge *m = &p->merge[p->count];
 	struct store_chunks chunks = { .chunk = NULL };
-	struct cm_errmsg ignored;
 	bool may_merge;
 	int r;
 
-	if (!model ||
-	    mir_any_from_tree(model->tree, p->vg, request->origin->lv, &m->origin, &ignored))
+	m->origin = vg_model_mir(model, request->origin->lv);
+	if (!m->origin)
 		return model;
 	p->extent_sect = model->src.extent_sect;
 	m->lv = request->origin;

@@ -100,7 +100,7 @@ void origins_add_merging(struct vg_lvs *lvs, const struct opts *opts)
 
 bool snapshot_status_get(const struct vg_lv *lv, struct report_snapshot *status)
 {
-	struct report report = { .snapshot = NULL };
+	REPORT_AUTO report = {};
 	bool is_read = !report_snapshots_read(&report, CM_RUN_DIR, STATUS_TIMEOUT_S);
 	bool is_found = false;
 	char name[2 * VG_NAME_MAX];
@@ -113,6 +113,5 @@ bool snapshot_status_get(const struct vg_lv *lv, struct report_snapshot *status)
 		*status = *snapshot;
 		is_found = true;
 	}
-	report_free(&report);
 	return is_found;
 }

@@ -13,7 +13,6 @@
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
-#include "tools/cmlvm/ops/cmlvm_allocator.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
 #include "tools/cmlvm/ops/cmlvm_inactive.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
@@ -70,18 +69,15 @@ bool snapshot_stays_maximal(const struct vg_lv *lv, const struct opts *opts)
 {
 	const char *extents = opts_value(opts, "extents");
 	const struct mir_snapshot *snapshot = NULL;
-	struct mir *mir;
-	bool is_maximal;
+	MIR_AUTO *mir = NULL;
 
 	if (!extents || strcasecmp(extents, "+100%ORIGIN") != 0 || opts_has(opts, "size"))
 		return false;
 	mir = vg_model_mir(metadata_model(lv->vg, opts), lv->origin);
 	if (mir)
 		snapshot = mir_snapshot_find(mir, lv->lv);
-	is_maximal = snapshot && snapshot->store.len_sect >=
-				 snap_full_store_sect(snapshot->chunk_sect, mir->len_sect);
-	mir_free(mir);
-	return is_maximal;
+	return snapshot && snapshot->store.len_sect >=
+			   snap_full_store_sect(snapshot->chunk_sect, mir->len_sect);
 }
 
 static int maximal_report(const struct vg_lv *lv)
@@ -102,15 +98,12 @@ static int move_abort(const struct vg_lv *lv)
 static int linear_extend(const struct vg_lv *lv, const struct opts *opts,
 			 int (*change)(const struct vg_lv *lv, const struct opts *opts))
 {
-	struct args words = store_room_arguments(lv, opts);
+	ARGS_AUTO words = store_room_arguments(lv, opts);
 	struct opts placed = *opts;
-	int code;
 
 	placed.positional = (const char **)words.word;
 	placed.positional_count = words.count;
-	code = change(lv, &placed);
-	args_free(&words);
-	return code;
+	return change(lv, &placed);
 }
 
 static int live_extend(const struct vg_lv *lv, const struct opts *opts)

@@ -139,11 +139,8 @@ static int plan(struct creation *c)
 /* The lvcreate of an ordinary LV called @name that can become the store. */
 static void store_command(const struct creation *c, const char *name, struct args *words)
 {
-	args_add(words, "lvcreate");
-	args_add(words, "--activate=n");
-	args_add(words, "--zero=n");
-	args_add(words, "--wipesignatures=n");
-	args_add(words, "--addtag=" MIR_TAG_NEW);
+	args_add_all(words, "lvcreate", "--activate=n", "--zero=n", "--wipesignatures=n",
+		     ("--addtag=" MIR_TAG_NEW));
 	args_addf(words, "--name=%s", name);
 	if (c->extents)
 		args_addf(words, "--extents=%" PRIu64, c->extents);
@@ -228,9 +225,8 @@ static int size_choose(struct creation *c)
 	return STOCK_FAILED;
 }
 
-static void size_note_print(void *ctx, const char *line)
+static void size_note_print(void *, const char *line)
 {
-	(void)ctx;
 	if (strstr(line, "Rounding ") || strstr(line, "Reducing ") || strstr(line, "Using default"))
 		(void)printf("  %s\n", line + strspn(line, " "));
 }
@@ -240,8 +236,7 @@ static int store_try(const struct creation *c)
 	ARGS_AUTO words = {};
 
 	store_command(c, c->lv.lv, &words);
-	args_add(&words, "--test");
-	args_add(&words, "--yes");
+	args_add_all(&words, "--test", "--yes");
 	opts_emit_only(c->opts, OPTS_EVERYWHERE, &words);
 	return metadata_run(c->lv.vg, &words, c->opts);
 }

@@ -305,7 +305,7 @@ int merge_test_run(const struct vg_lv *lv, const struct opts *opts)
 int merge_flag_set(const void *ctx, const char *text, char **edited, struct cm_errmsg *err)
 {
 	const struct vg_lv *lv = ctx;
-	struct mir *mir = NULL;
+	MIR_AUTO *mir = NULL;
 	int r = mir_any_from_text(text, lv->vg, lv->origin, &mir, err);
 	const struct mir_snapshot *snapshot = r ? NULL : mir_snapshot_find(mir, lv->lv);
 	char tag[MERGE_TAG_BYTES] = "";
@@ -315,9 +315,8 @@ int merge_flag_set(const void *ctx, const char *text, char **edited, struct cm_e
 		cm_err_set(err, "cannot merge %s: %s", lv->lv, mir->merging ?
 			   "its origin already has a merge pending" :
 			   *tag ? "it is invalid or unreadable" : "a PV of it is missing");
-		r = -EBUSY;
+		return -EBUSY;
 	}
-	mir_free(mir);
 	return r ? r : mir_edit_merge(text, lv->vg, lv->origin, lv->lv, tag, edited, err);
 }
 
@@ -451,15 +450,6 @@ static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 
 /* ---- all snapshots of the command ---- */
 
-static int lvs_find(const struct opts *opts, size_t index, struct vg_lvs *lvs)
-{
-	struct opts one = *opts;
-
-	one.positional += index;
-	one.positional_count = 1;
-	return vg_lvs_find(&one, lvs);
-}
-
 /* Takes them out of @lvs, by clearing their names. Returns whether all are named themselves. */
 static bool members_take(const struct snapshot_set *set, const struct vg_model *model,
 			 struct vg_lvs *lvs, const struct opts *opts, struct vg_lvs *members)
@@ -489,7 +479,7 @@ static int members_merge(const struct snapshot_set *set, const struct vg_lvs *me
 		int code = interrupts_seen() ? STOCK_FAILED : merge_one(&members->lv[i], opts);
 
 		in_use_release_locks();
-		worst = code > worst ? code : worst;
+		worst = stock_worst(worst, code);
 	}
 	return worst;
 }
@@ -501,17 +491,14 @@ static int merge_with_set(const struct vg_lv *lv, struct vg_lvs *lvs, const stru
 				       metadata_model(lv->vg, opts) : NULL;
 	VG_LVS_AUTO members = {};
 	struct snapshot_set set;
-	int code;
 
 	if (!model && lv->is_snapshot && lv->lock == VG_LOCK_DLM)
 		return STOCK_FAILED;
 	if (!model || !snapshot_set_find(model, lv->lv, &set))
 		return merge_one(lv, opts);
 	if (members_take(&set, model, lvs, opts, &members) && members.count != set.size)
-		code = members_merge(&set, &members, opts);
-	else
-		code = snapshot_set_roll_back(&set, &members, opts);
-	return code;
+		return members_merge(&set, &members, opts);
+	return snapshot_set_roll_back(&set, &members, opts);
 }
 
 static int merge_all(const struct vg_lvs *found, const struct opts *opts)
@@ -532,7 +519,7 @@ static int merge_all(const struct vg_lvs *found, const struct opts *opts)
 			code = interrupts_seen() ? STOCK_FAILED :
 						   merge_with_set(&lvs.lv[i], &lvs, opts);
 		in_use_release_locks();
-		worst = code > worst ? code : worst;
+		worst = stock_worst(worst, code);
 	}
 	return worst;
 }
@@ -577,7 +564,7 @@ int snapshot_merge(struct opts *opts)
 		return SNAPSHOT_PASS;
 	found = cmlvm_alloc(opts->positional_count, sizeof(*found));
 	for (size_t arg = 0; arg < opts->positional_count; arg++) {
-		if (lvs_find(opts, arg, &found[arg]) != STOCK_OK)
+		if (vg_lvs_find_named(opts, &opts->positional[arg], 1, &found[arg]) != STOCK_OK)
 			missing = opts->positional[arg];
 		for (size_t i = 0; i < found[arg].count; i++) {
 			has_plain |= may_take_over(&found[arg].lv[i], opts);

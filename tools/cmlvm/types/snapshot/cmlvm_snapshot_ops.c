@@ -28,11 +28,10 @@ static int probe_half_merged(const struct lv_check *check)
 {
 	const struct vg_lv *lv = check->lv;
 	const struct vg_model *model = metadata_model(lv->vg, check->opts);
-	struct mir *origin = vg_model_mir(model, lv->origin);
+	MIR_AUTO *origin = vg_model_mir(model, lv->origin);
 	bool holds = origin && origin->merging == mir_snapshot_find(origin, lv->lv) &&
 		     merge_may_be_half_done(model, origin);
 
-	mir_free(origin);
 	return model ? holds : -1;
 }
 

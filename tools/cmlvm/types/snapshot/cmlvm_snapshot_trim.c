@@ -40,7 +40,7 @@ bool snapshot_trims_save(const struct vg_lv *snapshot, const struct opts *opts,
 {
 	const struct vg_model *model = metadata_model_quietly(snapshot->vg, opts);
 	struct replies replies = { .err = err };
-	struct mir *origin = NULL;
+	MIR_AUTO *origin = NULL;
 	int r;
 
 	if (!model || opts_has(opts, "test"))
@@ -54,6 +54,5 @@ bool snapshot_trims_save(const struct vg_lv *snapshot, const struct opts *opts,
 			break;
 		(void)poll(NULL, 0, replies.more_count * REST_MS);
 	}
-	mir_free(origin);
 	return !r && !replies.has_failed;
 }

@@ -71,7 +71,7 @@ static struct candidates pvs_choose(const struct extension *extension, const str
 
 struct args store_room_arguments(const struct vg_lv *lv, const struct opts *opts)
 {
-	struct mir *store = store_read(lv, opts);
+	MIR_AUTO *store = store_read(lv, opts);
 	struct extension extension = { .lv = lv, .opts = opts, .store = store };
 	struct args words = {};
 	struct candidates found = {};
@@ -84,7 +84,6 @@ struct args store_room_arguments(const struct vg_lv *lv, const struct opts *opts
 	else
 		opts_emit_positional(opts, 1, &words);
 	args_free(&found.pvs);
-	mir_free(store);
 	return words;
 }
 
@@ -156,7 +155,7 @@ static uint32_t legs_that_can_stay(const struct vg_lv *lv, const struct mir *sto
 bool store_room_find_leg(const struct vg_lv *store, const struct opts *opts,
 			 struct lv_change *change)
 {
-	struct mir *mir = store_read(store, opts);
+	MIR_AUTO *mir = store_read(store, opts);
 	uint32_t legs = legs_that_can_stay(store, mir);
 	enum pv_rank best = PV_RANK_CLOSED;
 
@@ -174,6 +173,5 @@ bool store_room_find_leg(const struct vg_lv *store, const struct opts *opts,
 		if (best == PV_RANK_OWN)
 			break;
 	}
-	mir_free(mir);
 	return best != PV_RANK_CLOSED;
 }
