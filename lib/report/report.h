@@ -285,6 +285,8 @@ int report_get(const struct report_ask *ask, struct report *report,
 int report_parse(const struct reply *reply, struct report *report,
 		 struct cm_errmsg *err) CM_MUST_CHECK;
 void report_free(struct report *report);
+/* Declares a report that is freed at the end of its block. */
+#define REPORT_AUTO [[gnu::cleanup(report_free)]] struct report
 
 /*
  * On all nodes, of the mirror with the log @uuid: pause its resync or let it go on; limit its rate

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "lib/report/report.h"
@@ -139,6 +140,17 @@ struct word time_text(uint64_t seconds)
 	else
 		(void)snprintf(word.text, sizeof(word.text), "%u h %u min", minutes / 60,
 			       minutes % 60);
+	return word;
+}
+
+struct word date_text(const char *format, int64_t time_s)
+{
+	struct word word;
+	struct tm tm;
+
+	if (!localtime_r(&(time_t){ time_s }, &tm) ||
+	    !strftime(word.text, sizeof(word.text), format, &tm))
+		*word.text = '\0';
 	return word;
 }
 

@@ -40,6 +40,8 @@ struct word {
 };
 struct word size_text(uint64_t bytes);	/* "512 B", "1.5 MiB", "120 GiB" */
 struct word time_text(uint64_t seconds);	/* "45 s", "8 min", "3 h 20 min", "2 days" */
+/* The local time in this @format of strftime(), or "" if it cannot be shown. */
+struct word date_text(const char *format, int64_t time_s) __attribute__((format(strftime, 1, 0)));
 
 /* "50M", "1.5g", "800KiB/s" in bytes; without a unit MiB, as in LVM; "0", "unlimited": 0.
  * False: it is none of these, or not from 1 KiB to 1 TiB. */

@@ -90,6 +90,7 @@ struct name_lv {
 	char text[256];
 };
 struct name_lv name_as_lv(const char *name);
+struct name_lv name_as_vg(const char *name);	/* only the VG of that */
 
 /* ---- ctl_show.c ---- */
 

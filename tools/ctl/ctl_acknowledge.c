@@ -7,7 +7,6 @@
 
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/cluster_request.h"
-#include "lib/daemon/paths.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/metadata/suspect.h"
 #include "lib/mirror/redundancy.h"
@@ -25,7 +24,7 @@ struct outcome {
 static int all_nodes_ask(const char *text, const char *failure, struct outcome *outcome,
 			 struct cm_errmsg *err)
 {
-	struct reply reply = { .count = 0 };
+	REPLY_AUTO reply = {};
 	int r;
 
 	r = cluster_request(TIMEOUT_S, reply_add, &reply, err, "%s", text);
@@ -40,7 +39,6 @@ static int all_nodes_ask(const char *text, const char *failure, struct outcome *
 		fprintf(stderr, "cmirrorctl: %s %s: %s\n", failure, object_get(node, "node"),
 			object_get(node, "text"));
 	}
-	reply_free(&reply);
 	if (r != -ECONNREFUSED)
 		return r;
 	cm_err_set(err, "clvmd is not running on this node: systemctl restart clvmd");
@@ -88,7 +86,7 @@ int verb_confirm_off(const struct call *call, struct cm_errmsg *err)
 {
 	struct report_ask ask = { .socket = call->socket, .timeout_s = call->timeout_s };
 	bool has_failed = false;
-	struct report report;
+	REPORT_AUTO report = {};
 	int r = report_get(&ask, &report, err);
 
 	if (r)
@@ -102,7 +100,6 @@ int verb_confirm_off(const struct call *call, struct cm_errmsg *err)
 	}
 	for (char **name = call->names; !r && *name; name++)
 		r = node_confirm(member_find(&report, *name), &has_failed, err);
-	report_free(&report);
 	if (r)
 		return r;
 	return has_failed ? EXIT_FAILED : EXIT_OK;

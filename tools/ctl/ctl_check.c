@@ -203,7 +203,7 @@ static int window_excuse(struct check *check, size_t *at, struct cm_errmsg *err)
 {
 	struct compare_suspect *suspect = check->compare.suspect;
 	uint32_t first = suspect[*at].region_nr, nr, oos_count;
-	struct reply reply = {.count = 0};
+	REPLY_AUTO reply = {};
 	bool is_oos[WINDOW] = {false};
 	char request[64];
 	int r;
@@ -219,7 +219,6 @@ static int window_excuse(struct check *check, size_t *at, struct cm_errmsg *err)
 		    (suspect[*at].verdict == COMPARE_OPEN ||
 		     suspect[*at].verdict == COMPARE_DIFFER))
 			suspect[*at].verdict = COMPARE_EXCUSED;
-	reply_free(&reply);
 	return r;
 }
 
@@ -301,13 +300,11 @@ static int snapshots_tag(const struct check *check, struct cm_errmsg *err)
 /* A store's legs are equal only where it is in use. */
 static int store_limit(struct check *check, struct inventory *inventory, struct cm_errmsg *err)
 {
-	struct name_lv vg = name_as_lv(check->mirror->name);
 	int r;
 
 	if (!real_layer_is_store(check->mirror->dm_name))
 		return 0;
-	*strchrnul(vg.text, '/') = '\0';
-	r = inventory_add_vg(inventory, vg.text, err);
+	r = inventory_add_vg(inventory, name_as_vg(check->mirror->name).text, err);
 	INVENTORY_EACH(mirror, inventory->mirrors)
 		if (!strcmp(mirror->name, check->mirror->name))
 			check->store = mirror->mir;
@@ -320,7 +317,7 @@ static int store_limit(struct check *check, struct inventory *inventory, struct 
 static int mirror_check(const struct call *call, const struct report_mirror *mirror,
 			const char *source, struct cm_errmsg *err)
 {
-	struct inventory inventory = { .mem = NULL };
+	INVENTORY_AUTO inventory = {};
 	struct scrub_mirror scrubbed;
 	struct report_mirror chosen;
 	struct check check = {
@@ -359,7 +356,6 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 	if (!r && chosen.leg_count == mirror->leg_count && !report_left_bytes(mirror) &&
 	    scrub_mirror_find(mirror->name, &scrubbed))
 		scrub_note_repair(scrubbed.name, scrubbed.dm_uuid);
-	inventory_free(&inventory);
 	compare_free(&check.compare);
 	report_free(&check.now);
 	return r;
@@ -367,20 +363,16 @@ static int mirror_check(const struct call *call, const struct report_mirror *mir
 
 static int active_check(const struct call *call, const char *source, struct cm_errmsg *err)
 {
-	struct report report;
-	int r = call_report_settled(call, &report, err);
+	REPORT_AUTO report = {};
 
-	if (r)
-		return r;
-	r = mirror_check(call, report.mirror, source, err);
-	report_free(&report);
-	return r;
+	return call_report_settled(call, &report, err) ?:
+	       mirror_check(call, report.mirror, source, err);
 }
 
 /* clvmd ends a temporary activation once the regions are copied. */
 static int named_repair(const struct call *call, struct cm_errmsg *err)
 {
-	struct mir *mir;
+	MIR_AUTO *mir = NULL;
 	int lease, r = source_prepare(call, *call->names, &mir, err);
 
 	if (r)
@@ -389,7 +381,6 @@ static int named_repair(const struct call *call, struct cm_errmsg *err)
 	if (!r)
 		r = active_check(call, mir->leg->lv_name, err);
 	(void)close(lease);
-	mir_free(mir);
 	return r;
 }
 

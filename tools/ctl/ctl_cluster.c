@@ -123,17 +123,6 @@ static void progress_print(const struct printer *p, const json_t *lv, const char
 			time_text(doc_number(lv, "left_seconds")).text);
 }
 
-static struct word date_text(const json_t *object)
-{
-	time_t time_s = (time_t)doc_number(object, "time");
-	struct word word = { "" };
-	struct tm tm;
-
-	if (localtime_r(&time_s, &tm))
-		(void)strftime(word.text, sizeof(word.text), "%b %e %T", &tm);
-	return word;
-}
-
 static void mirror_print(const struct printer *p, const json_t *mirror)
 {
 	const json_t *scrub = doc_get(mirror, "scrub");
@@ -282,7 +271,8 @@ void print_cluster(const struct screen *screen, const json_t *view, bool shows_a
 	DOC_EACH(event, doc_get(view, "events")) {
 		if (!event_nr)
 			screen_ink(screen, INK_HEAD, "Recent events:\n");
-		screen_note(screen, 2, INK_PLAIN, "%s  %s: %s", date_text(event).text,
+		screen_note(screen, 2, INK_PLAIN, "%s  %s: %s",
+			    date_text("%b %e %T", (int64_t)doc_number(event, "time")).text,
 			    doc_text(event, "subject"), doc_text(event, "text"));
 	}
 }

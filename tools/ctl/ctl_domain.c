@@ -143,7 +143,7 @@ static int domains_change(const struct call *call, struct inventory *inventory,
 
 int verb_domain(const struct call *call, struct cm_errmsg *err)
 {
-	struct inventory inventory = { .mem = NULL };
+	INVENTORY_AUTO inventory = {};
 	json_auto_t *doc = json_object();
 	int r = policy_read(&inventory, call->names[0], err);
 
@@ -159,6 +159,5 @@ int verb_domain(const struct call *call, struct cm_errmsg *err)
 			domains_print(doc);
 		overlaps_warn(doc);
 	}
-	inventory_free(&inventory);
 	return r;
 }

@@ -165,15 +165,9 @@ static void events_print(const struct screen *screen, const struct events *event
 	if (events->count)
 		screen_ink(screen, INK_HEAD, "\nRecent events on this node:\n");
 	for (unsigned int i = events->count > count ? events->count - count : 0; i < events->count;
-	     i++) {
-		time_t time_s = (time_t)events->at[i].time_s;
-		char when[32] = "";
-		struct tm tm;
-
-		if (localtime_r(&time_s, &tm))
-			(void)strftime(when, sizeof(when), "%b %e %T", &tm);
-		screen_note(screen, 4, INK_PLAIN, "%s  %s", when, events->at[i].text);
-	}
+	     i++)
+		screen_note(screen, 4, INK_PLAIN, "%s  %s",
+			    date_text("%b %e %T", events->at[i].time_s).text, events->at[i].text);
 }
 
 void print_events(const struct screen *screen, const struct report *report, unsigned int count)
@@ -186,7 +180,7 @@ void print_events(const struct screen *screen, const struct report *report, unsi
 
 void print_lately(const struct screen *screen, const struct report *report, bool is_all)
 {
-	struct reply known = { .count = 0 };
+	REPLY_AUTO known = {};
 	struct events events = { .known = &known, .only = is_all ? NULL : report };
 	struct cm_errmsg ignored;
 
@@ -195,5 +189,4 @@ void print_lately(const struct screen *screen, const struct report *report, bool
 	    clvmd_collect(screen, &events))
 		stock_collect(&events);
 	events_print(screen, &events, EVENTS_MAX);
-	reply_free(&known);
 }

@@ -41,10 +41,8 @@ static int request_build(char request[CTL_REQ_MAX], const char *name, const char
 
 static int request_send(const char *request, struct cm_errmsg *err)
 {
-	struct reply reply = { .count = 0 };
-	int r = reply_ask(&reply, CLVMD_SOCKET, request, TIMEOUT_S, err);
+	int r = ctl_client_call(CLVMD_SOCKET, request, TIMEOUT_S, NULL, NULL, err);
 
-	reply_free(&reply);
 	if (r != -ECONNREFUSED)
 		return r;
 	cm_err_set(err, "clvmd is not running on this node: systemctl start clvmd");
@@ -54,10 +52,9 @@ static int request_send(const char *request, struct cm_errmsg *err)
 /* The missing array may also have newer metadata, which would block the repair. */
 static void metadata_follow(const char *name)
 {
-	struct name_lv vg = name_as_lv(name);
+	struct name_lv vg = name_as_vg(name);
 	struct cm_errmsg err;
 
-	vg.text[strcspn(vg.text, "/")] = '\0';
 	if (metadata_force(vg.text, "", &err))
 		(void)fprintf(stderr, "WARNING: %s cannot be changed yet: %s\n", vg.text, err.text);
 }
@@ -70,17 +67,15 @@ static bool is_doubtful_core_log(const struct mir *mir)
 /* A core log starts only after the commit of its stale marks. */
 static void marks_permit(const char *name)
 {
-	struct inventory inventory = { .mirrors = NULL };
-	struct name_lv vg = name_as_lv(name);
+	INVENTORY_AUTO inventory = {};
+	struct name_lv vg = name_as_vg(name);
 	struct cm_errmsg ignored;
 	bool is_needed = false;
 
-	vg.text[strcspn(vg.text, "/")] = '\0';
 	(void)!inventory_add_vg(&inventory, vg.text, &ignored);
 	INVENTORY_EACH(at, inventory.mirrors)
 		is_needed |= is_doubtful_core_log(at->mir) &&
 			     (!strchr(name, '/') || !strcmp(at->mir->top_name, basename(name)));
-	inventory_free(&inventory);
 	if (is_needed)
 		metadata_follow(name);
 }
@@ -170,7 +165,7 @@ static int selected_force(const struct inventory *inventory, const char *vg, str
 
 static int vg_force(const struct call *call, struct cm_errmsg *err)
 {
-	struct inventory inventory = { .mirrors = NULL };
+	INVENTORY_AUTO inventory = {};
 	const char *vg = call->names[0];
 	int r = inventory_add_vg(&inventory, vg, err);
 	uint32_t count = r ? 0 : doubtful_select(&inventory);
@@ -187,7 +182,6 @@ static int vg_force(const struct call *call, struct cm_errmsg *err)
 		cm_err_set(err, "%s was not activated", vg);
 		r = -ECANCELED;
 	}
-	inventory_free(&inventory);
 	return r;
 }
 

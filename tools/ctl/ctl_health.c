@@ -220,7 +220,7 @@ int verb_health(const struct call *call, struct cm_errmsg *err)
 	enum plugin_state state = PLUGIN_UNKNOWN;
 	uint64_t until_ms = 0;
 	struct call quick = *call;
-	struct report report;
+	REPORT_AUTO report = {};
 	int r;
 
 	if (call->is_cluster_wide)
@@ -231,11 +231,8 @@ int verb_health(const struct call *call, struct cm_errmsg *err)
 		report_free(&report);
 		r = call_report(&quick, NULL, &report, err);
 	}
-	if (!r) {
-		state = print_plugin(stdout, &report);
-		report_free(&report);
-		return (int)state;
-	}
+	if (!r)
+		return (int)print_plugin(stdout, &report);
 	if (r == -ECONNREFUSED && pacemaker_is_standby())
 		state = PLUGIN_WARNING;
 	else if (r == -ECONNREFUSED || r == -ETIMEDOUT || r == -ENOENT || r == -EMEDIUMTYPE)

@@ -63,6 +63,8 @@ int inventory_text_read(const char *vg, char **text, struct cm_errmsg *err) CM_M
 int inventory_add_all(struct inventory *inventory, int timeout_s,
 		      struct cm_errmsg *err) CM_MUST_CHECK;
 void inventory_free(struct inventory *inventory);
+/* Declares an inventory that is freed at the end of its block. */
+#define INVENTORY_AUTO [[gnu::cleanup(inventory_free)]] struct inventory
 
 /* As pv_matches(), or ALL_MISSING, or its @array. */
 bool inventory_pv_is_named(const char *word, const struct inventory_pv *pv);

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "lib/daemon/cluster_request.h"
-#include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
 #include "lib/mirror/leg_view.h"
 
@@ -21,7 +20,7 @@ static int nodes_ask(const struct inventory_mirror *mirror, enum leg_request req
 		[LEG_REQUEST_OVERWRITE] = "overwrite",
 	};
 	char ids[LEGS_MAX * 9 + 1] = "";
-	struct reply reply = { .count = 0 };
+	REPLY_AUTO reply = {};
 	bool is_done = false, has_failed;
 
 	for_each_leg(nr, legs)
@@ -38,7 +37,6 @@ static int nodes_ask(const struct inventory_mirror *mirror, enum leg_request req
 		has_failed = true;
 		cm_err_set(err, "%s: %s", object_get(node, "node"), object_get(node, "text"));
 	}
-	reply_free(&reply);
 	if (is_done)
 		return 0;
 	return has_failed ? -EIO : -ENOENT;

@@ -21,13 +21,11 @@ static void state_append(struct leg_text *line, const struct report_mirror *mirr
 			 const struct report_leg *leg)
 {
 	const struct report_leg *copy = report_log_copy_of(mirror, leg->nr);
-	time_t since_s = (time_t)leg->since_s;
-	char when[32];
-	struct tm tm;
+	struct word when = date_text("%b %d %T", (int64_t)leg->since_s);
 
 	append(line, "%s", report_leg_state_word(leg));
-	if (since_s && localtime_r(&since_s, &tm) && strftime(when, sizeof(when), "%b %d %T", &tm))
-		append(line, " since %s", when);
+	if (leg->since_s && *when.text)
+		append(line, " since %s", when.text);
 	if (leg->cause && leg->condition == LEG_FAILED)
 		append(line, " (%s)", leg_cause_name(leg->cause));
 	if (copy == leg)

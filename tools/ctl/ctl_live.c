@@ -91,10 +91,7 @@ static void terminal_take(void)
 /* Over the last one, line by line: a screen that is cleared first flickers. */
 static void terminal_show(const struct screen *screen, const char *text)
 {
-	time_t now_s = time(NULL);
 	unsigned int row = 1, more = 0;
-	char clock[16] = "";
-	struct tm tm;
 
 	fputs("\033[H", stdout);
 	for (size_t len; *text; text += len + !!text[len], row++) {
@@ -104,9 +101,7 @@ static void terminal_show(const struct screen *screen, const char *text)
 		else
 			more++;
 	}
-	if (localtime_r(&now_s, &tm))
-		(void)strftime(clock, sizeof(clock), "%T", &tm);
-	printf("\033[m\033[J\033[%u;1H%s  q quits", screen->rows, clock);
+	printf("\033[m\033[J\033[%u;1H%s  q quits", screen->rows, date_text("%T", time(NULL)).text);
 	if (more)
 		printf("  (%u more lines)", more);
 }

@@ -153,7 +153,7 @@ int map_get(struct map *map, const struct call *call, const struct report *repor
 	uint32_t own = member_of(mirror, report->nodeid);
 	bool knows_own = wants_marks && mirror->is_core && own < mirror->member_count &&
 			 mirror->member[own].client == REPORT_CLIENT_STOCK;
-	struct reply reply = {.count = 0};
+	REPLY_AUTO reply = {};
 	char request[512];
 	int r;
 
@@ -164,7 +164,6 @@ int map_get(struct map *map, const struct call *call, const struct report *repor
 		r = reply_ask(&reply, call->socket, request, call->timeout_s, err);
 	if (!r)
 		r = cells_read(map, &reply, mirror, knows_own ? own : REPORT_MEMBERS_MAX);
-	reply_free(&reply);
 	if (r == -EAGAIN)
 		cm_err_set(err, "%s is suspended, or being activated: try again", mirror->name);
 	if (r || !wants_marks)

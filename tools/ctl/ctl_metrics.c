@@ -54,24 +54,28 @@ static void family(FILE *out, const char *name, const char *type, const char *he
 	fprintf(out, "# TYPE cmirror_%s %s\n# HELP cmirror_%s %s\n", name, type, name, help);
 }
 
-/* A report has only printable ASCII, which JSON escapes as OpenMetrics does. */
-static void label(FILE *out, char before, const char *key, const char *value)
+/* @labels has a key and a value for each, and ends with a NULL key. */
+static void sample_print(FILE *out, const char *name, uint64_t value, const char *const *labels)
 {
-	json_auto_t *quoted = doc_unicode(value);
+	fprintf(out, "cmirror_%s", name);
+	for (const char *const *at = labels; *at; at += 2) {
+		/* A report has only printable ASCII, which JSON escapes as OpenMetrics does. */
+		json_auto_t *quoted = doc_unicode(at[1]);
 
-	fprintf(out, "%c%s=", before, key);
-	(void)json_dumpf(quoted, out, JSON_ENCODE_ANY);
+		fprintf(out, "%c%s=", at == labels ? '{' : ',', *at);
+		(void)json_dumpf(quoted, out, JSON_ENCODE_ANY);
+	}
+	fprintf(out, "} %" PRIu64 "\n", value);
 }
+
+#define SAMPLE(name, value, ...) \
+	sample_print(out, name, value, (const char *const[]){ __VA_ARGS__, NULL })
 
 /* @key NULL: no second label. */
 static void sample(FILE *out, const char *name, const struct report_mirror *mirror, const char *key,
 		   const char *word, uint64_t value)
 {
-	fprintf(out, "cmirror_%s", name);
-	label(out, '{', "mirror", mirror->name);
-	if (key)
-		label(out, ',', key, word);
-	fprintf(out, "} %" PRIu64 "\n", value);
+	SAMPLE(name, value, "mirror", mirror->name, key, word);
 }
 
 static void gauge(FILE *out, const char *name, const char *help, uint64_t value)
@@ -83,18 +87,14 @@ static void gauge(FILE *out, const char *name, const char *help, uint64_t value)
 static void node_print(FILE *out, const struct report *report)
 {
 	family(out, "build", "gauge", "The release of cmirrord.");
-	fputs("cmirror_build", out);
-	label(out, '{', "version", report->version);
-	fputs("} 1\n", out);
+	SAMPLE("build", 1, "version", report->version);
 	gauge(out, "quorate", "1 if this node has quorum.", report->is_quorate);
 	gauge(out, "fencing", "1 if dead nodes are fenced.", report->has_fencing);
 	gauge(out, "module", "1 if new tables use dm-log-cmirror.", report->has_module);
 	family(out, "node_up", "gauge", "1 if that node's cmirrord is a member, 0 if it has left.");
-	for (uint32_t i = 0; i < report->node_count; i++) {
-		fputs("cmirror_node_up", out);
-		label(out, '{', "node", report->node[i].name);
-		fprintf(out, "} %d\n", report->node[i].state == REPORT_NODE_UP);
-	}
+	for (uint32_t i = 0; i < report->node_count; i++)
+		SAMPLE("node_up", report->node[i].state == REPORT_NODE_UP, "node",
+		       report->node[i].name);
 }
 
 #define GAUGE(name, help, is_known, value) do { \
@@ -161,24 +161,9 @@ static void reads_print(FILE *out, const struct report *report)
 static void state_samples(FILE *out, const char *name, const struct report_mirror *mirror,
 			  const char *key, const struct report_leg *leg)
 {
-	for (enum leg_condition state = 0; leg->has_state && state < LEG_CONDITION_END; state++) {
-		fprintf(out, "cmirror_%s", name);
-		label(out, '{', "mirror", mirror->name);
-		label(out, ',', key, leg->name);
-		label(out, ',', "state", leg_condition_name(state));
-		fprintf(out, "} %d\n", leg->condition == state);
-	}
-}
-
-/* A series of its own, so that the others continue when a PV disappears or is renamed. */
-static void disks_sample(FILE *out, const struct report_mirror *mirror, const char *key,
-			 const struct report_leg *leg)
-{
-	fprintf(out, "cmirror_mirror_%s_disks", key);
-	label(out, '{', "mirror", mirror->name);
-	label(out, ',', key, leg->name);
-	label(out, ',', "disks", leg->disks);
-	fputs("} 1\n", out);
+	for (enum leg_condition state = 0; leg->has_state && state < LEG_CONDITION_END; state++)
+		SAMPLE(name, leg->condition == state, "mirror", mirror->name, key, leg->name,
+		       "state", leg_condition_name(state));
 }
 
 /* @kind is leg or log_copy. */
@@ -195,13 +180,15 @@ static void disks_sample(FILE *out, const struct report_mirror *mirror, const ch
 			       item->field); \
 } while (0)
 
+/* The disks are a series of their own, so that the others continue when a PV goes or is renamed. */
 #define STATES(kind) do { \
 	family(out, "mirror_" #kind "_state", "gauge", "1 for its state, 0 for the others."); \
 	each_of(kind, item) \
 		state_samples(out, "mirror_" #kind "_state", mirror, #kind, item); \
 	family(out, "mirror_" #kind "_disks", "gauge", "1, with its PVs as a label."); \
 	each_of(kind, item) \
-		disks_sample(out, mirror, #kind, item); \
+		SAMPLE("mirror_" #kind "_disks", 1, "mirror", mirror->name, #kind, item->name, \
+		       "disks", item->disks); \
 	STATE_GAUGE(kind, "since_timestamp_seconds", "Its last change of state, or 0.", since_s); \
 	STATE_GAUGE(kind, "unreachable_from", "A node id that lacks it, or 0.", unreached_by); \
 } while (0)
@@ -226,22 +213,12 @@ static void leg_states_print(FILE *out, const struct report *report)
 	STATES(log_copy);
 }
 
-static void snapshot_sample(FILE *out, const char *name, const struct report_snapshot *snapshot,
-			    const char *health, uint64_t value)
-{
-	fprintf(out, "cmirror_snapshot_%s", name);
-	label(out, '{', "snapshot", snapshot->name);
-	label(out, ',', "origin", snapshot->origin);
-	if (health)
-		label(out, ',', "health", health);
-	fprintf(out, "} %" PRIu64 "\n", value);
-}
-
 #define SNAPSHOT_METRIC(field, type, suffix, help) do { \
 	family(out, "snapshot_" #field, type, help); \
 	REPORT_EACH_SNAPSHOT(snapshot, report) \
 		if (snapshot->health != SNAPSHOT_HEALTH_UNKNOWN) \
-			snapshot_sample(out, #field suffix, snapshot, NULL, snapshot->field); \
+			SAMPLE("snapshot_" #field suffix, snapshot->field, "snapshot", \
+			       snapshot->name, "origin", snapshot->origin); \
 } while (0)
 
 static void snapshots_print(FILE *out, const struct report *report)
@@ -249,9 +226,9 @@ static void snapshots_print(FILE *out, const struct report *report)
 	family(out, "snapshot_health", "gauge", "1 for its health, 0 for the others.");
 	REPORT_EACH_SNAPSHOT(snapshot, report)
 		for (enum snapshot_health health = 0; health < SNAPSHOT_HEALTH_COUNT; health++)
-			snapshot_sample(out, "health", snapshot,
-					report_snapshot_health_word(health),
-					snapshot->health == health);
+			SAMPLE("snapshot_health", snapshot->health == health, "snapshot",
+			       snapshot->name, "origin", snapshot->origin, "health",
+			       report_snapshot_health_word(health));
 	SNAPSHOT_METRIC(store_bytes, "gauge", "", "Size of the snapshot's store.");
 	SNAPSHOT_METRIC(used_bytes, "gauge", "", "Space used in the store, including metadata.");
 	SNAPSHOT_METRIC(server, "gauge", "", "Node id of the active server, or 0.");
@@ -283,11 +260,9 @@ static void scrub_add(void *ctx, const struct scrub_mirror *mirror)
 
 #define SCRUB_METRIC(metric, field, help) do { \
 	family(out, "scrub_" metric, "gauge", help); \
-	for (size_t i = 0; i < scrubs.count; i++) { \
-		fputs("cmirror_scrub_" metric, out); \
-		label(out, '{', "mirror", scrubs.at[i].mirror.name); \
-		fprintf(out, "} %" PRIu64 "\n", (uint64_t)scrubs.at[i].summary.field); \
-	} \
+	for (size_t i = 0; i < scrubs.count; i++) \
+		SAMPLE("scrub_" metric, (uint64_t)scrubs.at[i].summary.field, "mirror", \
+		       scrubs.at[i].mirror.name); \
 } while (0)
 
 /* Also of the mirrors that are not active on this node. */
@@ -311,12 +286,8 @@ static void alarms_print(FILE *out, const struct report *report)
 {
 	gauge(out, "alarms", "Number of alarms on this node.", report->alarm_count);
 	family(out, "alarm", "gauge", "1 while the LV has an alarm of that kind.");
-	REPORT_EACH_ALARM(alarm, report, NULL) {
-		fputs("cmirror_alarm", out);
-		label(out, '{', "lv", alarm->lv);
-		label(out, ',', "kind", alarm->kind);
-		fputs("} 1\n", out);
-	}
+	REPORT_EACH_ALARM(alarm, report, NULL)
+		SAMPLE("alarm", 1, "lv", alarm->lv, "kind", alarm->kind);
 }
 
 static void counter_print(FILE *out, const struct report *report, const struct reply *stats,
@@ -349,12 +320,9 @@ static void arrays_print(FILE *out, const json_t *view, const char *key, const c
 			if (doc_get(pv, key))
 				doc_set_number(by_vg, doc_text(pv, "vg"), doc_number(pv, key) +
 					       doc_number(by_vg, doc_text(pv, "vg")));
-		DOC_EACH_MEMBER(bytes, by_vg) {
-			fprintf(out, "cmirror_%s", name);
-			label(out, '{', "array", doc_text(array, "name"));
-			label(out, ',', "vg", DOC_KEY(bytes));
-			fprintf(out, "} %" PRIu64 "\n", doc_number(by_vg, DOC_KEY(bytes)));
-		}
+		DOC_EACH_MEMBER(bytes, by_vg)
+			SAMPLE(name, doc_number(by_vg, DOC_KEY(bytes)), "array",
+			       doc_text(array, "name"), "vg", DOC_KEY(bytes));
 	}
 }
 
@@ -364,11 +332,9 @@ static void space_print(FILE *out, const json_t *view)
 	arrays_print(out, view, "free_bytes", "The part of it that LVM can still allocate.");
 	family(out, "vg_mirror_free_bytes", "gauge",
 	       "Total size of the mirrors that still fit, also on arrays that are away.");
-	DOC_EACH(vg, doc_get(view, "vgs")) {
-		fputs("cmirror_vg_mirror_free_bytes", out);
-		label(out, '{', "vg", doc_text(vg, "name"));
-		fprintf(out, "} %" PRIu64 "\n", doc_number(vg, "mirror_free_bytes"));
-	}
+	DOC_EACH(vg, doc_get(view, "vgs"))
+		SAMPLE("vg_mirror_free_bytes", doc_number(vg, "mirror_free_bytes"), "vg",
+		       doc_text(vg, "name"));
 }
 
 void print_cluster_metrics(FILE *out, const json_t *view)
@@ -380,16 +346,11 @@ void print_cluster_metrics(FILE *out, const json_t *view)
 			  doc_text(problem, "severity"));
 	gauge(out, "cluster_ok", "1 if the cluster has no problem.", doc_is(view, "health", "ok"));
 	family(out, "problems", "gauge", "Problems of the whole cluster, as this node sees them.");
-	DOC_EACH_MEMBER(kind, counts) {
-		DOC_EACH_MEMBER(severity, kind) {
-			fputs("cmirror_problems", out);
-			label(out, '{', "kind", DOC_KEY(kind));
-			label(out, ',', "severity", DOC_KEY(severity));
-			label(out, ',', "class",
-			      finding_class_word(finding_class(finding_of(DOC_KEY(kind)))));
-			fprintf(out, "} %" PRIu64 "\n", doc_number(kind, DOC_KEY(severity)));
-		}
-	}
+	DOC_EACH_MEMBER(kind, counts)
+		DOC_EACH_MEMBER(severity, kind)
+			SAMPLE("problems", doc_number(kind, DOC_KEY(severity)), "kind",
+			       DOC_KEY(kind), "severity", DOC_KEY(severity), "class",
+			       finding_class_word(finding_class(finding_of(DOC_KEY(kind)))));
 	space_print(out, view);
 }
 

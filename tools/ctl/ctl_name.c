@@ -12,58 +12,8 @@
 #include <sys/sysmacros.h>
 
 #include "lib/activate/data_device.h"
+#include "lib/device/dmdev.h"
 #include "lib/mirror/mir_line.h"
-
-static int dm_name_from(const char *name, char *dm_name, size_t size, struct cm_errmsg *err);
-static int table_uuid(const char *dm_name, char *uuid, size_t size);
-static bool params_uuid(const char *params, char *uuid, size_t size);
-
-static void dm_silent(int level, const char *file, int line, int dm_errno, const char *fmt, ...)
-{
-	(void)level;
-	(void)file;
-	(void)line;
-	(void)dm_errno;
-	(void)fmt;
-}
-
-int name_resolve(const char *name, char *uuid, size_t size, struct cm_errmsg *err)
-{
-	char dm_name[256], real[sizeof(dm_name) + sizeof(DATA_LAYER_NAME)];
-	int r;
-
-	dm_log_with_errno_init(dm_silent);
-	r = dm_name_from(name, dm_name, sizeof(dm_name), err);
-	if (r)
-		return r;
-	r = table_uuid(dm_name, uuid, size);
-	(void)snprintf(real, sizeof(real), "%s" DATA_LAYER_NAME, dm_name);
-	if (r == -EMEDIUMTYPE && !table_uuid(real, uuid, size))
-		return 0;
-	(void)snprintf(real, sizeof(real), "%s" DATA_LAYER_STORE_NAME, dm_name);
-	if (r && !table_uuid(real, uuid, size))
-		return 0;
-	if (r == -ENOENT && !strchr(name, '/') && strlen(name) < size) {
-		memcpy(uuid, name, strlen(name) + 1);	/* a uuid; cmirrord says if not */
-		return 0;
-	}
-	if (r == -ENOENT)
-		cm_err_set(err, "%s is not active on this node", name);
-	else if (r)
-		cm_err_set(err, "%s is not a clustered mirror", name);
-	return r;
-}
-
-struct name_lv name_as_lv(const char *name)
-{
-	struct name_lv lv = {""};
-	char dm_name[sizeof(lv.text)];
-	struct cm_errmsg ignored;
-
-	if (!dm_name_from(name, dm_name, sizeof(dm_name), &ignored))
-		report_lv_name(dm_name, lv.text);
-	return lv;
-}
 
 /* Any path of the device: /dev/dm-3, a link in /dev/disk, a relative one. */
 static bool device_name(const char *path, char *dm_name, size_t size)
@@ -107,6 +57,17 @@ static int dm_name_from(const char *name, char *dm_name, size_t size, struct cm_
 	return 0;
 }
 
+/* A clustered log of any client. */
+static bool params_uuid(const char *params, char *uuid, size_t size)
+{
+	struct mir_live live;
+
+	if (mir_line_parse(params, &live) || !live.is_ours || strlen(live.log_uuid) >= size)
+		return false;
+	memcpy(uuid, live.log_uuid, strlen(live.log_uuid) + 1);
+	return true;
+}
+
 /* 0, -ENOENT (no such device), -EMEDIUMTYPE (it is something else). */
 static int table_uuid(const char *dm_name, char *uuid, size_t size)
 {
@@ -130,13 +91,48 @@ static int table_uuid(const char *dm_name, char *uuid, size_t size)
 	return r;
 }
 
-/* A clustered log of any client. */
-static bool params_uuid(const char *params, char *uuid, size_t size)
+int name_resolve(const char *name, char *uuid, size_t size, struct cm_errmsg *err)
 {
-	struct mir_live live;
+	char dm_name[256], real[sizeof(dm_name) + sizeof(DATA_LAYER_NAME)];
+	int r;
 
-	if (mir_line_parse(params, &live) || !live.is_ours || strlen(live.log_uuid) >= size)
-		return false;
-	memcpy(uuid, live.log_uuid, strlen(live.log_uuid) + 1);
-	return true;
+	dmdev_log_to(NULL);
+	r = dm_name_from(name, dm_name, sizeof(dm_name), err);
+	if (r)
+		return r;
+	r = table_uuid(dm_name, uuid, size);
+	(void)snprintf(real, sizeof(real), "%s" DATA_LAYER_NAME, dm_name);
+	if (r == -EMEDIUMTYPE && !table_uuid(real, uuid, size))
+		return 0;
+	(void)snprintf(real, sizeof(real), "%s" DATA_LAYER_STORE_NAME, dm_name);
+	if (r && !table_uuid(real, uuid, size))
+		return 0;
+	if (r == -ENOENT && !strchr(name, '/') && strlen(name) < size) {
+		memcpy(uuid, name, strlen(name) + 1);	/* a uuid; cmirrord says if not */
+		return 0;
+	}
+	if (r == -ENOENT)
+		cm_err_set(err, "%s is not active on this node", name);
+	else if (r)
+		cm_err_set(err, "%s is not a clustered mirror", name);
+	return r;
+}
+
+struct name_lv name_as_lv(const char *name)
+{
+	struct name_lv lv = {""};
+	char dm_name[sizeof(lv.text)];
+	struct cm_errmsg ignored;
+
+	if (!dm_name_from(name, dm_name, sizeof(dm_name), &ignored))
+		report_lv_name(dm_name, lv.text);
+	return lv;
+}
+
+struct name_lv name_as_vg(const char *name)
+{
+	struct name_lv vg = name_as_lv(name);
+
+	*strchrnul(vg.text, '/') = '\0';
+	return vg;
 }

@@ -35,14 +35,13 @@ static bool test_send(const struct notify_conf *conf, enum channel_id id, const 
 	return !r;
 }
 
-int verb_notify_test(const struct call *call, struct cm_errmsg *err)
+int verb_notify_test(const struct call *, struct cm_errmsg *err)
 {
 	json_auto_t *view = NULL;
 	bool is_ok = true;
 	struct conf conf;
 	int r;
 
-	(void)call;
 	conf_defaults(&conf);
 	r = conf_read(CM_CONF_FILE, &conf, err);
 	if (r)
@@ -61,9 +60,8 @@ int verb_notify_test(const struct call *call, struct cm_errmsg *err)
 	return is_ok ? EXIT_OK : EXIT_FAILED;
 }
 
-int verb_notify_monitor(const struct call *call, struct cm_errmsg *err)
+int verb_notify_monitor(const struct call *, struct cm_errmsg *err)
 {
-	(void)call;
 	return notify_monitor(err);
 }
 
@@ -98,12 +96,11 @@ static void node_print(const json_t *answer, json_t *announced)
 	}
 }
 
-int verb_notify_status(const struct call *call, struct cm_errmsg *err)
+int verb_notify_status(const struct call *, struct cm_errmsg *err)
 {
 	json_auto_t *answers = NULL, *announced = json_object();
 	int r = cluster_ask(&answers, err);
 
-	(void)call;
 	if (r)
 		return r;
 	printf("%-12s %-8s %-8s %s\n", "NODE", "CHANNEL", "STATE", "TARGET");

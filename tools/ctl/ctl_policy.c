@@ -184,7 +184,7 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 
 int verb_policy(const struct call *call, struct cm_errmsg *err)
 {
-	struct inventory inventory = { .mem = NULL };
+	INVENTORY_AUTO inventory = {};
 	const char *vg = call->names[0];
 	int r;
 
@@ -199,6 +199,5 @@ int verb_policy(const struct call *call, struct cm_errmsg *err)
 		json_print(vg, &inventory.survey);
 	else if (r >= 0)
 		text_print(&call->screen, vg, &inventory.survey);
-	inventory_free(&inventory);
 	return r;
 }

@@ -27,9 +27,8 @@ static int ask(const char *request, int timeout_s, struct reply *reply, struct c
 
 static int change(const struct call *call, const char *verb, const char *key, struct cm_errmsg *err)
 {
-	struct reply reply = { 0 };
+	REPLY_AUTO reply = {};
 	char request[1024];
-	int r;
 
 	snprintf(request, sizeof(request), "%s", verb);
 	if (!call->names[0] || call->names[1] ||
@@ -37,9 +36,7 @@ static int change(const struct call *call, const char *verb, const char *key, st
 		fprintf(stderr, "cmirrorctl: region %s takes one %s\n", verb, key);
 		return EXIT_USAGE;
 	}
-	r = ask(request, CHANGE_TIMEOUT_S, &reply, err);
-	reply_free(&reply);
-	return r;
+	return ask(request, CHANGE_TIMEOUT_S, &reply, err);
 }
 
 int verb_region_join(const struct call *call, struct cm_errmsg *err)
@@ -191,13 +188,12 @@ static void print_reply_json(struct reply *reply)
 
 int verb_region_status(const struct call *call, struct cm_errmsg *err)
 {
-	struct reply reply = { 0 };
+	REPLY_AUTO reply = {};
 	int r = ask("status", call->timeout_s, &reply, err);
 
 	if (!call->as_json)
 		print_heartbeat(&call->screen, false);
 	else if (!r && reply.count)
 		print_reply_json(&reply);
-	reply_free(&reply);
 	return r;
 }

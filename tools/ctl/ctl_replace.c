@@ -179,11 +179,10 @@ static bool needs_sync(const struct replacement *job, const struct mir *mir)
 	       (legs_being_replaced(mir) || (view.legs.set.images & ~view.states.current));
 }
 
-static bool sync_await(const struct replacement *job, const struct inventory_mirror *mirror)
+static bool sync_await(const struct replacement *, const struct inventory_mirror *mirror)
 {
 	ARGS_AUTO command = args_of("lvconvert", mirror->name);
 
-	(void)job;
 	return command_run(&command);
 }
 

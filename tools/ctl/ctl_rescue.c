@@ -301,9 +301,8 @@ int verb_rescue_overlay(const struct call *call, struct cm_errmsg *err)
 	return vgs_run(call, vg_overlay, err);
 }
 
-int verb_rescue_stop(const struct call *call, struct cm_errmsg *err)
+int verb_rescue_stop(const struct call *, struct cm_errmsg *err)
 {
-	(void)call;
 	return rescue_unmap(NULL, err);
 }
 

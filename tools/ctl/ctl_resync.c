@@ -28,7 +28,7 @@ static void done_say(const struct call *call, const struct report_mirror *mirror
 static int wish_run(const struct call *call, enum wish wish, struct cm_errmsg *err)
 {
 	struct report_ask ask = {.socket = call->socket, .timeout_s = call->timeout_s};
-	struct report report;
+	REPORT_AUTO report = {};
 	int r = call_report(call, NULL, &report, err), code = EXIT_OK;
 
 	if (r)
@@ -47,7 +47,6 @@ static int wish_run(const struct call *call, enum wish wish, struct cm_errmsg *e
 	}
 	if (!report.mirror_count)
 		printf("No clustered mirror is active on this node.\n");
-	report_free(&report);
 	return code;
 }
 
@@ -68,7 +67,7 @@ int verb_rate(const struct call *call, struct cm_errmsg *err)
 
 static bool resync_start(const struct call *call, const char *name, struct cm_errmsg *err)
 {
-	struct mir *mir;
+	MIR_AUTO *mir = NULL;
 	ARGS_AUTO command = args_of("lvchange", "--yes", "--resync", name);
 	bool is_started;
 
@@ -84,7 +83,6 @@ static bool resync_start(const struct call *call, const char *name, struct cm_er
 		       mir->leg->lv_name);
 	else
 		cm_err_set(err, "the resync has not started");
-	mir_free(mir);
 	return is_started;
 }
 

@@ -76,7 +76,7 @@ static int repair_request(const struct call *call, const struct scrub_mirror *mi
 			  struct cm_errmsg *err)
 {
 	uint64_t source_id;
-	struct mir *mir;
+	MIR_AUTO *mir = NULL;
 	int r = source_prepare(call, mirror->name, &mir, err);
 
 	if (r)
@@ -84,7 +84,6 @@ static int repair_request(const struct call *call, const struct scrub_mirror *mi
 	source_id = scrub_source_id(mir->leg->uuid);
 	if (call->from && mir->leg_count > 2)
 		source_id |= SCRUB_SOURCE_NAMED;
-	mir_free(mir);
 	return scrub_request(mirror->dm_uuid, SCRUB_REPAIR, source_id, err);
 }
 

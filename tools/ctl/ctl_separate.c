@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lib/format/disk.h"
+#include "lib/edit/log_size.h"
 
 struct separation {
 	const struct inventory *inventory;
@@ -169,11 +169,8 @@ static uint64_t log_sect(const struct mir *mir, uint64_t extent_sect)
 {
 	uint64_t sect = mir->has_log ? mir->log.len_sect : extent_sect;
 	struct cm_errmsg ignored;
-	struct disk_geom geom;
 
-	while (disk_geom_init(&geom, sect * 512, mir_region_count(mir), mir->region_size_sect,
-			      DISK_SLOTS_MAX, &ignored) == CM_E_DISK_SPACE)
-		sect += extent_sect;
+	(void)!log_size_grow(mir->len_sect, mir->region_size_sect, extent_sect, &sect, &ignored);
 	return sect;
 }
 

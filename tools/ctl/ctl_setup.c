@@ -17,46 +17,39 @@ static const char *only_argument(const struct call *call)
 	return call->names[0];
 }
 
-int verb_setup(const struct call *call, struct cm_errmsg *err)
+int verb_setup(const struct call *call, struct cm_errmsg *)
 {
-	(void)err;
 	return setup_build(only_argument(call), options_of(call)) ? EXIT_OK : EXIT_FAILED;
 }
 
-int verb_setup_show(const struct call *call, struct cm_errmsg *err)
+int verb_setup_show(const struct call *call, struct cm_errmsg *)
 {
-	(void)err;
 	return setup_show(only_argument(call)) ? EXIT_OK : EXIT_FAILED;
 }
 
-int verb_setup_take_down(const struct call *call, struct cm_errmsg *err)
+int verb_setup_take_down(const struct call *call, struct cm_errmsg *)
 {
-	(void)err;
 	if (!only_argument(call))
 		usage_error("missing argument", "PLAN");
 	return setup_take_down(call->names[0], options_of(call)) ? EXIT_OK : EXIT_FAILED;
 }
 
-int verb_setup_luns(const struct call *call, struct cm_errmsg *err)
+int verb_setup_luns(const struct call *call, struct cm_errmsg *)
 {
-	(void)err;
 	if (!call->names[0])
 		usage_error("missing argument", "NODE");
 	return setup_list_luns(call->names) ? EXIT_OK : EXIT_FAILED;
 }
 
-int verb_setup_fence_test(const struct call *call, struct cm_errmsg *err)
+int verb_setup_fence_test(const struct call *call, struct cm_errmsg *)
 {
-	(void)err;
 	if (!call->names[0])
 		usage_error("missing argument", "PLAN");
 	return setup_fence_test(call->names[0], call->names + 1, call->is_confirmed) ?
 	       EXIT_OK : EXIT_FAILED;
 }
 
-int verb_setup_facts(const struct call *call, struct cm_errmsg *err)
+int verb_setup_facts(const struct call *, struct cm_errmsg *)
 {
-	(void)call;
-	(void)err;
 	return setup_print_facts() ? EXIT_OK : EXIT_FAILED;
 }

@@ -221,7 +221,7 @@ static int sink_close(struct sink *sink, struct cm_errmsg *err)
 
 static int status_show(const struct call *call, struct cm_errmsg *err)
 {
-	struct report report;
+	REPORT_AUTO report = {};
 	int r = call_report(call, NULL, &report, err);
 
 	if (r)
@@ -233,7 +233,6 @@ static int status_show(const struct call *call, struct cm_errmsg *err)
 		print_stock(&call->screen, &report);
 		print_lately(&call->screen, &report, !*call->names);
 	}
-	report_free(&report);
 	return EXIT_OK;
 }
 
@@ -265,23 +264,22 @@ static int raw_ask(const struct call *call, const char *name, struct reply *repl
 
 int verb_raw(const struct call *call, struct cm_errmsg *err)
 {
-	struct reply reply = {.count = 0};
+	REPLY_AUTO reply = {};
 	int r = raw_ask(call, *call->names, &reply, err);
 
 	for (char **name = call->names; !r && *name && name[1]; name++)
 		r = raw_ask(call, name[1], &reply, err);
 	if (!r)
 		(call->as_json ? print_raw_json : print_raw)(stdout, &reply);
-	reply_free(&reply);
 	return r;
 }
 
 /* That cmirrord is dead is the metric that matters most, and no reason to leave old ones lying. */
 int verb_stats(const struct call *call, struct cm_errmsg *err)
 {
-	struct reply stats = {.count = 0};
+	REPLY_AUTO stats = {};
 	json_auto_t *view = NULL;
-	struct report report;
+	REPORT_AUTO report = {};
 	struct sink sink;
 	int r, asked;
 
@@ -295,16 +293,12 @@ int verb_stats(const struct call *call, struct cm_errmsg *err)
 	if (!asked && raw_ask(call, NULL, &stats, err))
 		reply_free(&stats);
 	r = sink_open(&sink, call->output, err);
-	if (!r) {
-		if (view)
-			print_cluster_metrics(sink.out, view);
-		print_metrics(sink.out, asked ? NULL : &report, &stats);
-		r = sink_close(&sink, err);
-	}
-	if (!asked)
-		report_free(&report);
-	reply_free(&stats);
-	return r;
+	if (r)
+		return r;
+	if (view)
+		print_cluster_metrics(sink.out, view);
+	print_metrics(sink.out, asked ? NULL : &report, &stats);
+	return sink_close(&sink, err);
 }
 
 static int map_show(const struct call *call, const struct report *report,
@@ -330,7 +324,7 @@ static int map_show(const struct call *call, const struct report *report,
 
 int verb_map(const struct call *call, struct cm_errmsg *err)
 {
-	struct report report;
+	REPORT_AUTO report = {};
 	int r = call_report(call, NULL, &report, err);
 
 	if (r)
@@ -344,6 +338,5 @@ int verb_map(const struct call *call, struct cm_errmsg *err)
 		fputs(i ? "\n" : "", stdout);
 		r = map_show(call, &report, &report.mirror[i], err);
 	}
-	report_free(&report);
 	return r;
 }

@@ -64,13 +64,9 @@ static void sets_print(const json_t *doc)
 	else
 		printf("%-*s  %-16s  %-10s  SNAPSHOTS\n", width, "SET", "CREATED", "STATE");
 	DOC_EACH(set, doc_get(doc, "sets")) {
-		time_t created = (time_t)doc_number(set, "created");
-		char date[32] = "";
-		struct tm tm;
+		struct word date = date_text("%F %R", (int64_t)doc_number(set, "created"));
 
-		if (localtime_r(&created, &tm))
-			(void)strftime(date, sizeof(date), "%F %R", &tm);
-		printf("@%-*s  %-16s  %-10s ", width - 1, doc_text(set, "tag"), date,
+		printf("@%-*s  %-16s  %-10s ", width - 1, doc_text(set, "tag"), date.text,
 		       doc_text(set, "state"));
 		DOC_EACH(member, doc_get(set, "snapshots"))
 			printf(" %s", doc_text(member, "name"));

@@ -29,16 +29,10 @@ static int mirror_take(struct inventory *inventory, const char *name, const char
 
 static int mirror_read(const char *name, const char *from, struct mir **mir, struct cm_errmsg *err)
 {
-	struct name_lv lv = name_as_lv(name), vg = lv;
-	struct inventory inventory = { .mirrors = NULL };
-	int r;
+	INVENTORY_AUTO inventory = {};
 
-	vg.text[strcspn(vg.text, "/")] = '\0';
-	r = inventory_add_vg(&inventory, vg.text, err);
-	if (!r)
-		r = mirror_take(&inventory, lv.text, from, mir, err);
-	inventory_free(&inventory);
-	return r;
+	return inventory_add_vg(&inventory, name_as_vg(name).text, err) ?:
+	       mirror_take(&inventory, name_as_lv(name).text, from, mir, err);
 }
 
 int source_prepare(const struct call *call, const char *name, struct mir **mir,
@@ -56,12 +50,8 @@ int source_prepare(const struct call *call, const char *name, struct mir **mir,
 
 int source_identify(const char *name, struct scrub_mirror *mirror, struct cm_errmsg *err)
 {
-	struct mir *mir;
-	int r = mirror_read(name, NULL, &mir, err);
+	MIR_AUTO *mir = NULL;
 
-	if (r)
-		return r;
-	r = scrub_mirror_await(name_as_lv(name).text, mir->dm_uuid, mirror, err);
-	mir_free(mir);
-	return r;
+	return mirror_read(name, NULL, &mir, err) ?:
+	       scrub_mirror_await(name_as_lv(name).text, mir->dm_uuid, mirror, err);
 }

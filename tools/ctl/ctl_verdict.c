@@ -9,7 +9,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
-#include <string.h>
 
 #include "base/clock.h"
 #include "lib/mirror/vote.h"

@@ -2,7 +2,6 @@
 #include "tools/support/collect.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
