@@ -39,6 +39,8 @@ static void test_pvs(void)
 	OK(resolve_pv_matches("./null:0-9", "/dev/null", ""), "a relative path with a range");
 	OK(!resolve_pv_matches("zero", "/dev/null", ""), "another device");
 	OK(resolve_pv_matches("@a:b", "/dev/null", "x,a:b"), "a tag with a colon");
+	OK(!resolve_pv_matches("@", "/dev/null", "x"), "an empty tag, and a PV with a tag");
+	OK(!resolve_pv_matches("@", "/dev/null", ""), "an empty tag, and a PV without one");
 	resolve_pv_forward("null:3", &words);
 	IS_STR(words.word[0], "/dev/null:3", "a path becomes absolute");
 	resolve_pv_forward("/pci\\:0:1+2", &words);

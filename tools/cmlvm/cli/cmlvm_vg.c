@@ -252,7 +252,7 @@ bool vg_tags_hold(const char *tags, const char *tag)
 {
 	size_t len = strlen(tag);
 
-	for (const char *at = tags; (at = strstr(at, tag)) != NULL; at += len)
+	for (const char *at = tags; len && (at = strstr(at, tag)) != NULL; at += len)
 		if ((at == tags || at[-1] == ',') && (at[len] == ',' || !at[len]))
 			return true;
 	return false;
