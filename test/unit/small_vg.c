@@ -8,7 +8,6 @@
 #include <libdevmapper.h>
 
 #include "base/assert.h"
-#include "base/hash.h"
 
 #define ID "id = \"%c00000-0000-0000-0000-0000-0000-000000\"\n"
 
@@ -267,13 +266,6 @@ bool small_vg_read(struct small_vg *vg, const char *text)
 }
 
 /* ---- chance ---- */
-
-int random_between(uint64_t *state, int least, int most)
-{
-	++*state;
-	return least + (int)((cm_hash64(1, state, sizeof(*state)) >> 16) %
-			     (uint64_t)(most - least + 1));
-}
 
 static bool one_in(uint64_t *state, int count)
 {

@@ -14,6 +14,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "test/lib/random.h"
+
 enum { SMALL_PVS_MAX = 6, SMALL_EXTENTS_MAX = 16, SMALL_LEGS_MAX = 3, SMALL_REGION_SECT = 128 };
 
 struct small_pv {
@@ -53,8 +55,6 @@ char *small_vg_text(const struct small_vg *vg, const char *tags);
  */
 bool small_vg_read(struct small_vg *vg, const char *text);
 
-/* Returns a number from @least to @most, and advances @state. */
-int random_between(uint64_t *state, int least, int most);
 /* Returns a VG without "m". */
 struct small_vg small_vg_random(uint64_t *state, int pv_count);
 /* Adds "m", with its legs in separate domains. Returns false if chance leaves no room for it. */
