@@ -83,20 +83,21 @@ static bool new_has_policy(const char *vg_alloc, const struct opts *opts, const 
 {
 	const char *alloc = opts_value(opts, "alloc") ?: "inherit";
 
+	if (opts_is(opts, "contiguous", "y"))
+		alloc = "contiguous";
 	return !strcmp(strcmp(alloc, "inherit") ? alloc : vg_alloc, policy);
 }
 
 bool spread_has_room(const struct vg_lv *lv, const struct opts *opts, uint32_t legs,
 		     bool allows_missing)
 {
-	const struct args *domains = domains_load(lv->vg, opts);
 	const struct vg_model *model = metadata_model(lv->vg, opts);
 	struct spread_request request = { .allows_missing = allows_missing };
 	ARGS_AUTO named = {};
 	uint64_t extents;
 
-	if (!domains || !model || !new_has_policy(model->alloc, opts, "normal") ||
-	    (has_sites() && !domains->count) || settings_bool(SEPARATE_LOG, false) ||
+	if (!model || !new_has_policy(model->alloc, opts, "normal") ||
+	    has_sites() || settings_bool(SEPARATE_LOG, false) ||
 	    strtoul(opts_value(opts, "stripes") ?: "1", NULL, 10) > 1 ||
 	    resolve_unknown_pv(model, opts) || newlegs_named_pvs(lv, opts, &named) != STOCK_OK)
 		return false;
