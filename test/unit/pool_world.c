@@ -69,6 +69,11 @@ static void dlm_run(void)
 	for_each_pool_node(n) {
 		if (!has_come(&n->request_at_ms))
 			continue;
+		if (n->fails_locks) {
+			ownership_lock_failed(&n->core, world.now_ms);
+			n->has_event = true;
+			continue;
+		}
 		CM_ASSERT(world.queue_count < (int)CM_ARRAY_COUNT(world.queue));
 		world.queue[world.queue_count++] = (struct lock_request){ .node = n };
 	}
@@ -103,11 +108,15 @@ static void commit(struct pool_node *n, bool is_torn)
 
 static void io_serve(struct pool_node *n, struct volume *v)
 {
+	if (v->table == TABLE_ERROR || (v->table == TABLE_THIN && n->is_pool_broken)) {
+		v->io = IO_NONE;
+		return;
+	}
 	if (v->io == IO_FLUSH) {
-		if (v->is_thin)
+		if (v->table == TABLE_THIN)
 			commit(n, false);
 		world.flushed = MAX(world.flushed, v->acknowledged);
-	} else if (v->is_thin) {
+	} else if (v->table == TABLE_THIN) {
 		world.base_tree = n->committed.tree;
 		world.last_reused_tree = world.last_tree;
 		v->acknowledged = ++n->pool_writes;
@@ -140,6 +149,15 @@ static void volume_run(struct pool_node *n, struct volume *v)
 
 /* ---- steps ---- */
 
+static void volume_resume(struct volume *v, enum pool_effect step)
+{
+	if (step == POOL_FAIL)
+		v->table = TABLE_ERROR;
+	if (v->table != TABLE_ERROR)
+		v->table = step == POOL_RUN ? TABLE_THIN : TABLE_STANDBY;
+	v->is_suspended = v->has_raised_event = false;
+}
+
 /* A step has a phase for each volume. A failure or a kill can come before each. */
 static void phase_apply(struct pool_node *n, struct pool_job *job)
 {
@@ -158,18 +176,18 @@ static void phase_apply(struct pool_node *n, struct pool_job *job)
 		n->committed = world.leg[world_random(0, 1)];
 		n->pool_writes = n->committed.writes;
 		n->starts++;
-	} else if (job->step == POOL_RUN || job->step == POOL_STANDBY) {
-		v->is_thin = job->step == POOL_RUN;
-		v->is_suspended = v->has_raised_event = false;
+	} else if (job->step == POOL_RUN || job->step == POOL_STANDBY || job->step == POOL_FAIL) {
+		volume_resume(v, job->step);
 	} else if (job->step == POOL_SUSPEND) {
 		v->is_suspended = true;
 	} else if (job->step == POOL_COMMIT && is_last) {
 		commit(n, false);
 	} else if (job->step == POOL_REMOVE) {
-		require(!v->is_thin, "the pool is removed under a volume");
+		require(v->table != TABLE_THIN, "the pool is removed under a volume");
 		if (is_last)
 			commit(n, false);
 		n->has_pool = !is_last;
+		n->is_pool_broken &= n->has_pool;
 	}
 }
 
@@ -181,6 +199,8 @@ static void job_report(struct pool_node *n, enum pool_effect step, bool is_ok)
 		has_waiting_io |= v->io == IO_WRITE;
 	if (step == POOL_INSPECT && is_ok)
 		ownership_inspected(&n->core, n->has_pool, has_waiting_io);
+	else if (step == POOL_COMMIT && is_ok && n->is_pool_broken)
+		ownership_broken(&n->core);
 	else
 		ownership_done(&n->core, is_ok, world.now_ms);
 	n->has_event = true;
@@ -258,6 +278,12 @@ void node_daemon_start(struct pool_node *n)
 	n->has_daemon = n->has_event = true;
 }
 
+void node_pool_break(struct pool_node *n)
+{
+	n->is_pool_broken = n->has_pool;
+	n->pool_writes = n->committed.writes;
+}
+
 void node_pin(struct pool_node *n, bool is_pinned)
 {
 	n->core.is_pinned = is_pinned;
@@ -267,11 +293,10 @@ void node_pin(struct pool_node *n, bool is_pinned)
 
 void node_leave(struct pool_node *n)
 {
-	node_pin(n, false);
 	n->writes = false;
 	for_each_volume(v, n)
 		v->io = IO_NONE;
-	n->core.is_leaving = true;
+	n->core.is_leaving = n->has_event = true;
 }
 
 /* ---- nodes ---- */
@@ -307,7 +332,8 @@ static void invariants_check(void)
 	for_each_pool_node(n) {
 		require(!n->has_pool || holds_lock(n), "a node has the pool without its lock");
 		for_each_volume(v, n)
-			require(!n->has_pinned_pool || (v->is_thin && !v->is_suspended),
+			require(!n->has_pinned_pool ||
+				(v->table != TABLE_STANDBY && !v->is_suspended),
 				"a pinned pool has stopped");
 	}
 }

@@ -20,7 +20,8 @@ struct superblock {
 };
 
 struct volume {
-	bool is_thin, is_suspended;
+	enum { TABLE_STANDBY, TABLE_THIN, TABLE_ERROR } table;
+	bool is_suspended;
 	enum { IO_NONE, IO_WRITE, IO_FLUSH } io;
 	uint64_t io_since_ms;
 	uint64_t acknowledged;	/* the number of its last write on this node */
@@ -39,12 +40,13 @@ struct pool_node {
 	bool is_down, is_fenced, has_daemon;
 	bool writes;		/* Its guest does. */
 	uint32_t failing_steps;	/* a mask of enum pool_effect */
+	bool fails_locks;
 	struct ownership core;
 	bool has_event, has_pinned_pool;
 	uint64_t request_at_ms, ask_at_ms;	/* on their way to the DLM and to this node, or 0 */
 	struct pool_job job, former_job;
 
-	bool has_pool;
+	bool has_pool, is_pool_broken;
 	struct superblock committed;
 	uint64_t pool_writes;
 	struct volume volume[POOL_VOLUMES];
@@ -85,6 +87,8 @@ void node_daemon_start(struct pool_node *n);
 void node_crash(struct pool_node *n);
 void node_fence(struct pool_node *n);
 void node_boot(struct pool_node *n);
+/* A metadata error makes its pool drop the uncommitted writes, and fail all later I/O. */
+void node_pool_break(struct pool_node *n);
 void node_pin(struct pool_node *n, bool is_pinned);
 /* Closes the volumes, and deactivates them. */
 void node_leave(struct pool_node *n);

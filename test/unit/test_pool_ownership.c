@@ -105,11 +105,28 @@ static void test_failed_commit(void)
 	a->failing_steps = 1U << POOL_COMMIT;
 	b->writes = true;
 	world_run(10000);
-	OK(!world.violation && !b->starts, "an owner that cannot commit keeps the pool");
+	OK(!world.violation && !b->starts, "an owner that has not committed keeps the pool");
+	a->failing_steps = 0;
+	node_pool_break(a);
+	world_run(3000);
+	OK(!world.violation && b->starts && ownership_is_released(&a->core) &&
+	   a->volume->table == TABLE_ERROR, "a broken pool moves on, and its former volumes fail");
+}
+
+static void test_pool_stays(void)
+{
+	guest_start();
+	a->core.is_full = b->writes = true;
+	world_run(10000);
+	IS_INT(b->starts, 0, "a full pool stays with its owner");
+	a->core.is_full = false;
+	node_pin(a, true);
 	node_leave(a);
-	world_run(2000);
-	OK(!world.violation && b->starts && ownership_is_released(&a->core),
-	   "until its volumes are deactivated");
+	world_run(10000);
+	IS_INT(b->starts, 0, "so does one that is deactivated during a change");
+	node_pin(a, false);
+	world_run(500);
+	OK(!world.violation && b->starts, "until that has ended");
 }
 
 /* Mends one fault of @n, or all of them in several calls. */
@@ -122,12 +139,13 @@ static void node_mend(struct pool_node *n)
 	else if (!n->has_daemon)
 		node_daemon_start(n);
 	n->failing_steps = 0;
+	n->fails_locks = false;
 }
 
 static void fault_inject(void)
 {
 	struct pool_node *n = &world.node[world_random(0, POOL_NODES - 1)];
-	int choice = n->is_down ? 0 : world_random(0, 19);
+	int choice = n->is_down ? 0 : world_random(0, 21);
 
 	if (choice < 7)
 		node_mend(n);
@@ -141,6 +159,10 @@ static void fault_inject(void)
 		n->failing_steps = 1U << world_random(POOL_INSPECT, POOL_REMOVE);
 	else if (choice < 18)
 		node_pin(n, !n->core.is_pinned && !world_random(0, 1));
+	else if (choice < 19)
+		n->fails_locks = true;
+	else if (choice < 20)
+		node_pool_break(n);
 	else
 		world.lacks_quorum = !world_random(0, 3);
 }
@@ -215,6 +237,7 @@ int main(int argc, char **argv)
 	test_failing_node(POOL_REWRITE, "write the superblock");
 	test_failing_node(POOL_RUN, "run the volumes");
 	test_failed_commit();
+	test_pool_stays();
 	test_random_runs(argc > 2 ? strtoull(argv[2], NULL, 10) : 1,
 			 argc > 1 ? strtoull(argv[1], NULL, 10) : SEEDS);
 	return tap_done();

@@ -70,12 +70,14 @@ static enum pool_effect request_next(struct ownership *o, uint64_t now_ms)
 	return POOL_ASK;
 }
 
-/* Without quorum no other node could get the lock, so the pool would run nowhere. */
+/* Without quorum the other node may not get the lock, and the pool would then run nowhere. */
 static bool must_yield(struct ownership *o, uint64_t now_ms)
 {
+	if (o->is_pinned)
+		return false;
 	if (o->is_leaving)
 		return true;
-	return o->is_asked && o->has_quorum && !o->is_pinned && is_due(o, o->yield_at_ms, now_ms);
+	return o->is_asked && o->has_quorum && !o->is_full && is_due(o, o->yield_at_ms, now_ms);
 }
 
 static enum pool_effect owner_next(struct ownership *o, uint64_t now_ms)
@@ -108,6 +110,13 @@ void ownership_locked(struct ownership *o)
 {
 	CM_ASSERT(o->lock == POOL_REQUESTED);
 	o->lock = POOL_HELD;
+}
+
+void ownership_lock_failed(struct ownership *o, uint64_t now_ms)
+{
+	CM_ASSERT(o->lock == POOL_REQUESTED);
+	o->lock = POOL_UNLOCKED;
+	o->step_at_ms = now_ms + RETRY_MS;
 }
 
 /* The DLM may grant a killed daemon's request at any later time, and then nobody is told. */
@@ -160,6 +169,7 @@ static void step_succeeded(struct ownership *o, uint64_t now_ms)
 		[POOL_SUSPEND] = POOL_COMMIT,
 		[POOL_COMMIT] = POOL_STANDBY,
 		[POOL_STANDBY] = POOL_REMOVE,
+		[POOL_FAIL] = POOL_REMOVE,
 		[POOL_REMOVE] = POOL_NONE,
 	};
 
@@ -177,15 +187,22 @@ static void step_succeeded(struct ownership *o, uint64_t now_ms)
 	o->step = successor[o->step];
 }
 
-/* Closed volumes can get no flush, so a pool that cannot commit can still be deactivated. */
 void ownership_done(struct ownership *o, bool is_ok, uint64_t now_ms)
 {
 	CM_ASSERT(o->is_step_running);
 	o->is_step_running = false;
-	if (is_ok || (o->step == POOL_COMMIT && o->is_leaving))
+	if (is_ok)
 		step_succeeded(o, now_ms);
 	else
 		step_failed(o, now_ms);
+}
+
+/* dm-thin never recovers from that, and a standby table would confirm the writes that it lost. */
+void ownership_broken(struct ownership *o)
+{
+	CM_ASSERT(o->is_step_running && o->step == POOL_COMMIT);
+	o->is_step_running = false;
+	o->step = POOL_FAIL;
 }
 
 bool ownership_is_running(const struct ownership *o)

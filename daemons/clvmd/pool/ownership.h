@@ -5,6 +5,10 @@
  * Invariants: the node has the pool's device, and writes its superblock, only while it holds the
  * pool's lock. A volume has a standby table only while all its writes here are committed.
  *
+ * The host has three duties for that. It leaves the lock held when it stops with a pool that is not
+ * released. It fences its node if it finds a pool's device whose lock has been lost. And it answers
+ * a question about a pool that has no device here, and no struct ownership, with clu_disown().
+ *
  * Pure: no clock, descriptor or allocation. After each event, the host calls ownership_next() until
  * it returns POOL_NONE. Nothing is stored, because a new daemon learns all from the devices.
  */
@@ -18,20 +22,22 @@
 
 enum pool_effect {
 	POOL_NONE,
-	POOL_LOCK,	/* clu_own(); it ends in ownership_locked() */
+	POOL_LOCK,	/* clu_own(); it ends in ownership_locked() or _lock_failed() */
 	POOL_UNLOCK,	/* clu_disown() */
 	POOL_ASK,	/* The other nodes get ownership_asked(). The message may be lost. */
 	/*
 	 * The others are steps, of which one runs at a time. A step must wait for any that a killed
-	 * daemon has left running. It may find a part of its work done.
+	 * daemon has left running. It may find a part of its work done, such as a loaded table that
+	 * it must replace. A volume with an error table keeps that until it is deactivated.
 	 */
 	POOL_INSPECT,	/* It ends in ownership_inspected(), and the others in ownership_done(). */
-	POOL_REWRITE,	/* Read the superblock, check it, and write it back to all legs. */
+	POOL_REWRITE,	/* Check the superblock, and write it back with direct I/O and a flush. */
 	POOL_CREATE,	/* Create the pool's device. */
 	POOL_RUN,	/* Resume all volumes with thin tables. */
 	POOL_SUSPEND,	/* Suspend all volumes without a flush. */
-	POOL_COMMIT,	/* Flush the pool's data, and commit its metadata. */
+	POOL_COMMIT,	/* Flush the data, and commit the metadata; see ownership_broken(). */
 	POOL_STANDBY,	/* Resume all volumes with standby tables. */
+	POOL_FAIL,	/* Resume all volumes with error tables. */
 	POOL_REMOVE,	/* Remove the pool's device. */
 };
 
@@ -41,6 +47,7 @@ struct ownership {
 	/* The host may change these at any time. */
 	bool has_quorum;
 	bool is_pinned;		/* A change needs the pool here. */
+	bool is_full;		/* Writes wait for space, and a move would restart their timeout. */
 	bool is_leaving;	/* The volumes are closed, and are to be deactivated. */
 	/* After POOL_NONE, this is when the host must call again without an event. */
 	uint64_t due_ms;
@@ -64,12 +71,18 @@ void ownership_init(struct ownership *o);
 enum pool_effect ownership_next(struct ownership *o, uint64_t now_ms);
 
 void ownership_locked(struct ownership *o);
+void ownership_lock_failed(struct ownership *o, uint64_t now_ms);
 void ownership_asked(struct ownership *o);
 /* A standby table has raised its event. */
 void ownership_io_seen(struct ownership *o);
 void ownership_inspected(struct ownership *o, bool has_pool, bool has_waiting_io);
 /* A failed POOL_INSPECT also ends here. */
 void ownership_done(struct ownership *o, bool is_ok, uint64_t now_ms);
+/*
+ * Ends a POOL_COMMIT after which the pool is read-only or has failed. Only that mode shows the
+ * failure of a commit, because no ioctl returns it.
+ */
+void ownership_broken(struct ownership *o);
 
 /* Do all volumes run here? If the pool is pinned, that stays so. */
 bool ownership_is_running(const struct ownership *o);
