@@ -5,10 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <libdevmapper.h>
-
 #include "lib/activate/leg_devices.h"
 #include "lib/activate/write_filter.h"
+#include "lib/device/dm_auto.h"
 #include "lib/lvm/lvm_version.h"
 #include "lib/metadata/mir.h"
 #include "lib/mirror/mir_line.h"
@@ -139,15 +138,10 @@ int leftover_remove(const char *dm_name, const char *dm_uuid, uint32_t retry_ms,
 static int by_lv(const char *vg, const char *lv, const char *dm_uuid, bool just_legs,
 		 uint32_t retry_ms, struct cm_errmsg *err)
 {
-	struct dm_pool *mem = dm_pool_create("leftover", 512);
+	DM_POOL_AUTO *mem = dm_pool_create("leftover", 512);
 	const char *dm_name = mem ? dm_build_dm_name(mem, vg, lv, NULL) : NULL;
-	int r = -ENOMEM;
 
-	if (dm_name)
-		r = search_and_remove(dm_name, dm_uuid, just_legs, retry_ms, err);
-	if (mem)
-		dm_pool_destroy(mem);
-	return r;
+	return dm_name ? search_and_remove(dm_name, dm_uuid, just_legs, retry_ms, err) : -ENOMEM;
 }
 
 int leftover_remove_lv(const char *vg, const char *lv, const char *dm_uuid, uint32_t retry_ms,

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/activate/local_store.h"
 
-#include <libdevmapper.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,6 +10,7 @@
 #include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/daemon/paths.h"
+#include "lib/device/dm_auto.h"
 #include "lib/device/multipath.h"
 #include "lib/metadata/mir.h"
 
@@ -23,16 +23,16 @@ static bool device_find(const char *dm_uuid, const char *suffix, struct dmdev_in
 	return !dmdev_info(uuid, info, &ignored) && info->exists;
 }
 
-static bool names_read(struct dm_pool *mem, struct local_store *store)
+static bool names_read(struct local_store *store)
 {
 	struct dmdev_info info;
-	char *vg, *lv, *layer;
+	char *vg = info.name, *lv, *layer;
 
 	if (device_find(store->origin_uuid, "", &info) &&
-	    dm_split_lvm_name(mem, info.name, &vg, &lv, &layer))
+	    dm_split_lvm_name(NULL, NULL, &vg, &lv, &layer))
 		(void)snprintf(store->origin, sizeof(store->origin), "%s", lv);
 	if (!device_find(store->dm_uuid, "-" MIR_STORE_LAYER, &info) ||
-	    !dm_split_lvm_name(mem, info.name, &vg, &lv, &layer))
+	    !dm_split_lvm_name(NULL, NULL, &vg, &lv, &layer))
 		return false;
 	(void)snprintf(store->vg, sizeof(store->vg), "%s", vg);
 	(void)snprintf(store->lv, sizeof(store->lv), "%s", lv);
@@ -107,22 +107,15 @@ static void state_read(struct local_store *store)
 bool local_store_read(const char *dir, const char *dm_uuid, struct local_store *store)
 {
 	char path[PATH_MAX];
-	struct dm_pool *mem;
-	bool exists;
 
 	memset(store, 0, sizeof(*store));
 	(void)snprintf(store->dm_uuid, sizeof(store->dm_uuid), "%.68s", dm_uuid);
 	(void)snprintf(path, sizeof(path), "%s/%s", dir, dm_uuid);
-	if (readlink(path, store->origin_uuid, sizeof(store->origin_uuid) - 1) < 0)
+	if (readlink(path, store->origin_uuid, sizeof(store->origin_uuid) - 1) < 0 ||
+	    !names_read(store))
 		return false;
-	mem = dm_pool_create("local_store", 1024);
-	if (!mem)
-		return false;
-	exists = names_read(mem, store);
-	if (exists)
-		state_read(store);
-	dm_pool_destroy(mem);
-	return exists;
+	state_read(store);
+	return true;
 }
 
 /* During a merge, the queues of the other stores are longer than their devices. */
@@ -140,7 +133,7 @@ static uint64_t store_size_sect(const struct local_store *store, uint64_t queue_
 void local_store_read_status(struct local_store *store)
 {
 	const char *device = store->is_merging ? store->origin_uuid : store->dm_uuid;
-	struct dm_pool *mem = dm_pool_create("local_store", 256);
+	DM_POOL_AUTO *mem = dm_pool_create("local_store", 256);
 	struct dm_status_snapshot *status;
 	char line[DMDEV_PARAMS_BYTES];
 
@@ -154,7 +147,6 @@ void local_store_read_status(struct local_store *store)
 		store->used_sect = status->used_sectors;
 		store->metadata_sect = status->metadata_sectors;
 	}
-	dm_pool_destroy(mem);
 }
 
 void local_store_each(const char *dir, local_store_fn *fn, void *ctx)

@@ -5,8 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include <libdevmapper.h>
-
 #include "base/sysfs.h"
 
 #define NAME_PREFIX	"%.108s_mimage-"	/* LVM takes no such device for a PV */
@@ -72,12 +70,7 @@ void write_filter_tidy(const char *dm_name, const char *dm_uuid)
 
 int write_filter_check(struct cm_errmsg *err)
 {
-	struct dm_task *task = dm_task_create(DM_DEVICE_GET_TARGET_VERSION);
-	bool is_present = task && dm_task_set_name(task, "flakey") && dm_task_run(task);
-
-	if (task)
-		dm_task_destroy(task);
-	if (is_present)
+	if (dmdev_has_target("flakey"))
 		return 0;
 	cm_err_set(err, "pvmove needs the kernel module dm-flakey");
 	return -ENOTSUP;

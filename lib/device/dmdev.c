@@ -3,6 +3,7 @@
 #include "lib/device/dmdev.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,16 +13,16 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/sysmacros.h>
-#include <time.h>
-
-#include <libdevmapper.h>
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/sysfs.h"
+#include "lib/device/dm_auto.h"
 #include "lib/device/private_name.h"
 
 #define RETRY_STEP_MS	100u
 #define LINK_STEP_MS	10u
+#define READ_AHEAD	"/sys/dev/block/%u:%u/queue/read_ahead_kb"
 #define UDEV_WAIT_S	15u
 #define UDEV_LATE_WAIT_S 1u
 #define UDEV_ROOM_BYTES	(64u << 10)	/* a few devices, each with a record of a page */
@@ -106,74 +107,56 @@ static void info_fill(struct dm_task *dmt, const struct dm_info *got, struct dmd
 
 int dmdev_info(const char *dm_uuid, struct dmdev_info *info, struct cm_errmsg *err)
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_INFO, dm_uuid);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_INFO, dm_uuid);
 	struct dm_info got;
-	int r = 0;
 
 	if (!dmt || !dm_task_run(dmt) || !dm_task_get_info(dmt, &got))
-		r = failed(err, "ask device-mapper for", dm_uuid);
-	else
-		info_fill(dmt, &got, info);
-	if (dmt)
-		dm_task_destroy(dmt);
-	return r;
+		return failed(err, "ask device-mapper for", dm_uuid);
+	info_fill(dmt, &got, info);
+	return 0;
 }
 
 int dmdev_info_by_dev(struct mir_dev dev, struct dmdev_info *info, char uuid[DMDEV_UUID_BYTES],
 		      struct cm_errmsg *err)
 {
-	struct dm_task *dmt = task_create(DM_DEVICE_INFO);
+	DM_TASK_AUTO *dmt = task_create(DM_DEVICE_INFO);
 	struct dm_info got;
 	const char *dm_uuid;
-	int r = 0;
 
 	if (!dmt || !dm_task_set_major(dmt, (int)dev.major) ||
 	    !dm_task_set_minor(dmt, (int)dev.minor) || !dm_task_run(dmt) ||
-	    !dm_task_get_info(dmt, &got)) {
-		r = failed(err, "ask device-mapper for", "a sub-LV of the mirror");
-		goto out;
-	}
+	    !dm_task_get_info(dmt, &got))
+		return failed(err, "ask device-mapper for", "a sub-LV of the mirror");
 	info_fill(dmt, &got, info);
 	dm_uuid = info->exists ? dm_task_get_uuid(dmt) : "";
 	(void)snprintf(uuid, DMDEV_UUID_BYTES, "%.128s", dm_uuid ? dm_uuid : "");
-out:
-	if (dmt)
-		dm_task_destroy(dmt);
-	return r;
+	return 0;
 }
 
 int dmdev_table(const char *dm_uuid, char type[32], char params[DMDEV_PARAMS_BYTES],
 		uint64_t *len_sect, struct cm_errmsg *err)
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_TABLE, dm_uuid);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_TABLE, dm_uuid);
 	uint64_t start, len;
 	char *t, *p;
 	struct dm_info got;
-	int r = 0;
 
 	if (!dmt || !dm_task_run(dmt) || !dm_task_get_info(dmt, &got)) {
-		r = failed(err, "read the table of", dm_uuid);
-		if (dmt && dm_task_get_errno(dmt) == ENXIO)
-			r = -ENOENT;
-		goto out;
+		int r = failed(err, "read the table of", dm_uuid);
+
+		return dmt && dm_task_get_errno(dmt) == ENXIO ? -ENOENT : r;
 	}
 	if (!got.exists || !got.live_table) {
 		cm_err_set(err, "no active device %s", dm_uuid);
-		r = -ENOENT;
-		goto out;
+		return -ENOENT;
 	}
 	(void)dm_get_next_target(dmt, NULL, &start, &len, &t, &p);
-	if (!t || !p || strlen(t) >= 32 || strlen(p) >= DMDEV_PARAMS_BYTES) {
-		r = failed(err, "read the table of", dm_uuid);
-		goto out;
-	}
+	if (!t || !p || strlen(t) >= 32 || strlen(p) >= DMDEV_PARAMS_BYTES)
+		return failed(err, "read the table of", dm_uuid);
 	memcpy(type, t, strlen(t) + 1);
 	memcpy(params, p, strlen(p) + 1);
 	*len_sect = len;
-out:
-	if (dmt)
-		dm_task_destroy(dmt);
-	return r;
+	return 0;
 }
 
 bool dmdev_is_type(const char *dm_uuid, const char *type)
@@ -187,22 +170,18 @@ bool dmdev_is_type(const char *dm_uuid, const char *type)
 
 bool dmdev_status(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES])
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
 	char *type = NULL, *line = NULL;
 	uint64_t start, len;
-	bool has_line;
 
 	if (dmt && dm_task_no_flush(dmt) && dm_task_run(dmt))
 		(void)dm_get_next_target(dmt, NULL, &start, &len, &type, &line);
-	has_line = line && snprintf(params, DMDEV_PARAMS_BYTES, "%s", line) > 0;
-	if (dmt)
-		dm_task_destroy(dmt);
-	return has_line;
+	return line && snprintf(params, DMDEV_PARAMS_BYTES, "%s", line) > 0;
 }
 
 static void errors_parse(const char *params, uint32_t *read_errors, uint32_t *write_errors)
 {
-	struct dm_pool *mem = dm_pool_create("status", 512);
+	DM_POOL_AUTO *mem = dm_pool_create("status", 512);
 	struct dm_status_mirror *status;
 
 	if (mem && dm_get_status_mirror(mem, params, &status))
@@ -212,13 +191,11 @@ static void errors_parse(const char *params, uint32_t *read_errors, uint32_t *wr
 			else if (status->devs[i].health != DM_STATUS_MIRROR_ALIVE)
 				*write_errors |= 1u << i;
 		}
-	if (mem)
-		dm_pool_destroy(mem);
 }
 
 void dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *write_errors)
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
 	char *type = NULL, *params = NULL;
 	uint64_t start, len;
 
@@ -228,8 +205,6 @@ void dmdev_leg_errors(const char *dm_uuid, uint32_t *read_errors, uint32_t *writ
 		if (type && params && !strcmp(type, "mirror"))
 			errors_parse(params, read_errors, write_errors);
 	}
-	if (dmt)
-		dm_task_destroy(dmt);
 }
 
 /* "striped N CHUNK ...": N areas, a chunk apart; else one. */
@@ -252,7 +227,7 @@ static uint32_t areas_add(const char *type, const char *params, struct dmdev_are
 
 uint32_t dmdev_areas(struct mir_dev dev, struct dmdev_area *area, uint32_t count)
 {
-	struct dm_task *dmt = task_create(DM_DEVICE_TABLE);
+	DM_TASK_AUTO *dmt = task_create(DM_DEVICE_TABLE);
 	char *type = NULL, *params = NULL;
 	uint64_t start, len;
 	void *next = NULL;
@@ -268,8 +243,6 @@ uint32_t dmdev_areas(struct mir_dev dev, struct dmdev_area *area, uint32_t count
 					       count - n);
 		} while (next && n < count);
 	}
-	if (dmt)
-		dm_task_destroy(dmt);
 	if (!n)
 		area[n++] = (struct dmdev_area){ 0, 0 };
 	return n;
@@ -324,63 +297,43 @@ static bool cookie_set(struct dm_task *dmt, uint32_t *cookie, uint16_t flags)
 	return is_set;
 }
 
-static struct dm_task *create_task(const struct dmdev_create *c)
-{
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_CREATE, c->dm_uuid);
-
-	if (!dmt)
-		return NULL;
-	if (!identity_set(dmt, c) || !cookie_set(dmt, c->cookie, create_flags(c)) ||
-	    (c->is_read_only && !dm_task_set_ro(dmt)) ||
-	    !targets_add(dmt, c->target, c->target_count)) {
-		dm_task_destroy(dmt);
-		return NULL;
-	}
-	return dmt;
-}
-
 int dmdev_create(const struct dmdev_create *create, struct mir_dev *dev, struct cm_errmsg *err)
 {
-	struct dm_task *dmt = create_task(create);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_CREATE, create->dm_uuid);
 	struct dm_info got;
-	int r = 0;
 
-	if (!dmt)
+	if (!dmt || !identity_set(dmt, create) ||
+	    !cookie_set(dmt, create->cookie, create_flags(create)) ||
+	    (create->is_read_only && !dm_task_set_ro(dmt)) ||
+	    !targets_add(dmt, create->target, create->target_count))
 		return failed(err, "prepare device", create->dm_name);
 	if (!dm_task_run(dmt)) {
-		r = dm_task_get_errno(dmt) == EEXIST ? -EEXIST : -EIO;
 		(void)failed(err, "activate device", create->dm_name);
-	} else if (!dm_task_get_info(dmt, &got) || !got.exists) {
-		r = failed(err, "activate device", create->dm_name);
-	} else {
-		dev->major = got.major;
-		dev->minor = got.minor;
+		return dm_task_get_errno(dmt) == EEXIST ? -EEXIST : -EIO;
 	}
-	dm_task_destroy(dmt);
-	return r;
+	if (!dm_task_get_info(dmt, &got) || !got.exists)
+		return failed(err, "activate device", create->dm_name);
+	*dev = (struct mir_dev){ got.major, got.minor };
+	return 0;
 }
 
 int dmdev_create_empty(const struct dmdev_create *create, struct cm_errmsg *err)
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_CREATE, create->dm_uuid);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_CREATE, create->dm_uuid);
 	bool is_done = dmt && identity_set(dmt, create) && dm_task_run(dmt);
 
-	if (dmt)
-		dm_task_destroy(dmt);
 	return is_done ? 0 : failed(err, "activate device", create->dm_name);
 }
 
 /* By name: without udev, the library creates the node of that name. */
 int dmdev_start(const struct dmdev_create *create, struct mir_dev *dev, struct cm_errmsg *err)
 {
-	struct dm_task *dmt = task_create(DM_DEVICE_RESUME);
+	DM_TASK_AUTO *dmt = task_create(DM_DEVICE_RESUME);
 	struct dm_info got;
 	bool is_done = dmt && dm_task_set_name(dmt, private_name_apply(create->dm_name).text) &&
 		       dm_task_set_cookie(dmt, create->cookie, create_flags(create)) &&
 		       dm_task_run(dmt) && dm_task_get_info(dmt, &got);
 
-	if (dmt)
-		dm_task_destroy(dmt);
 	if (!is_done)
 		return failed(err, "activate device", create->dm_name);
 	*dev = (struct mir_dev){ got.major, got.minor };
@@ -391,14 +344,10 @@ static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES]);
 
 static bool rename_to(const char *name, const char *to, bool is_hidden, uint32_t *cookie)
 {
-	struct dm_task *dmt = task_create(DM_DEVICE_RENAME);
-	bool is_done;
+	DM_TASK_AUTO *dmt = task_create(DM_DEVICE_RENAME);
 
-	is_done = dmt && dm_task_set_name(dmt, name) && dm_task_set_newname(dmt, to) &&
-		  dm_task_set_cookie(dmt, cookie, udev_flags(is_hidden)) && dm_task_run(dmt);
-	if (dmt)
-		dm_task_destroy(dmt);
-	return is_done;
+	return dmt && dm_task_set_name(dmt, name) && dm_task_set_newname(dmt, to) &&
+	       dm_task_set_cookie(dmt, cookie, udev_flags(is_hidden)) && dm_task_run(dmt);
 }
 
 int dmdev_name_free(const char *dm_name, const char *dm_uuid, uint32_t *cookie,
@@ -434,19 +383,13 @@ int dmdev_rename(const struct dmdev_info *info, const char *dm_name, const char 
 	return r;
 }
 
-static FILE *read_ahead_open(struct mir_dev dev, const char *mode)
-{
-	char path[64];
-
-	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/queue/read_ahead_kb", dev.major,
-		       dev.minor);
-	return fopen(path, mode);
-}
-
 void dmdev_read_ahead(struct mir_dev dev, uint32_t read_ahead_sect)
 {
-	FILE *file = read_ahead_open(dev, "we");
+	char path[64];
+	FILE *file;
 
+	(void)snprintf(path, sizeof(path), READ_AHEAD, dev.major, dev.minor);
+	file = fopen(path, "we");
 	if (!file)
 		return;
 	(void)fprintf(file, "%u", read_ahead_sect / 2);
@@ -458,42 +401,25 @@ static bool read_ahead_get(const char *dm_uuid, struct mir_dev *dev, uint32_t *r
 {
 	struct cm_errmsg ignored;
 	struct dmdev_info info;
-	unsigned int kib = 0;
-	bool is_known;
-	FILE *file;
+	char kib[16];
 
-	if (dmdev_info(dm_uuid, &info, &ignored) || !info.exists)
+	if (dmdev_info(dm_uuid, &info, &ignored) || !info.exists ||
+	    !cm_sysfs_line(kib, sizeof(kib), READ_AHEAD, info.dev.major, info.dev.minor))
 		return false;
-	file = read_ahead_open(info.dev, "re");
-	if (!file)
-		return false;
-	is_known = fscanf(file, "%u", &kib) == 1;
-	(void)fclose(file);
 	*dev = info.dev;
-	*read_ahead_sect = kib * 2;
-	return is_known;
-}
-
-static void sleep_ms(uint32_t ms)
-{
-	struct timespec ts = { .tv_sec = ms / 1000, .tv_nsec = (long)(ms % 1000) * 1000000 };
-
-	(void)nanosleep(&ts, NULL);
+	*read_ahead_sect = (uint32_t)strtoul(kib, NULL, 10) * 2;
+	return true;
 }
 
 /* By the name that was just seen for the uuid: without udev the library removes the node of that
  * name. */
 static bool remove_once(const char *name, bool is_deferred, uint32_t *cookie)
 {
-	struct dm_task *dmt = task_create(DM_DEVICE_REMOVE);
-	bool is_done;
+	DM_TASK_AUTO *dmt = task_create(DM_DEVICE_REMOVE);
 
-	is_done = dmt && dm_task_set_name(dmt, name) &&
-		  (!is_deferred || dm_task_deferred_remove(dmt)) &&
-		  dm_task_set_cookie(dmt, cookie, udev_flags(false)) && dm_task_run(dmt);
-	if (dmt)
-		dm_task_destroy(dmt);
-	return is_done;
+	return dmt && dm_task_set_name(dmt, name) &&
+	       (!is_deferred || dm_task_deferred_remove(dmt)) &&
+	       dm_task_set_cookie(dmt, cookie, udev_flags(false)) && dm_task_run(dmt);
 }
 
 int dmdev_remove(const char *dm_uuid, uint32_t retry_ms, uint32_t *cookie, struct cm_errmsg *err)
@@ -509,7 +435,7 @@ int dmdev_remove(const char *dm_uuid, uint32_t retry_ms, uint32_t *cookie, struc
 			return 0;
 		if (waited_ms >= retry_ms)
 			break;
-		sleep_ms(RETRY_STEP_MS);
+		(void)poll(NULL, 0, RETRY_STEP_MS);
 	}
 	if (info.open_count) {
 		cm_err_set(err, "device %s is in use (open count %u)", info.name, info.open_count);
@@ -539,14 +465,11 @@ int dmdev_remove_forced(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg 
 
 bool dmdev_has_target_version(const char *type, uint32_t major, uint32_t minor)
 {
-	struct dm_task *dmt = task_create(DM_DEVICE_GET_TARGET_VERSION);
+	DM_TASK_AUTO *dmt = task_create(DM_DEVICE_GET_TARGET_VERSION);
 	bool is_known = dmt && dm_task_set_name(dmt, type) && dm_task_run(dmt);
 	const uint32_t *version = is_known ? dm_task_get_versions(dmt)->version : NULL;
 
-	is_known = version && (version[0] == major ? version[1] >= minor : version[0] > major);
-	if (dmt)
-		dm_task_destroy(dmt);
-	return is_known;
+	return version && (version[0] == major ? version[1] >= minor : version[0] > major);
 }
 
 bool dmdev_has_target(const char *type)
@@ -619,7 +542,7 @@ void dmdev_link_wait(const char *dm_name, struct mir_dev dev)
 	       (stat(path, &st) || st.st_rdev != makedev(dev.major, dev.minor))) {
 		if (cm_clock_ms() >= deadline_ms)
 			udev_set_late();
-		sleep_ms(LINK_STEP_MS);
+		(void)poll(NULL, 0, LINK_STEP_MS);
 	}
 }
 
@@ -643,15 +566,13 @@ void dmdev_udev_wait(uint32_t *cookie)
 static int load(const char *dm_uuid, const struct dmdev_target *target, uint32_t target_count,
 		bool is_read_only, bool may_be_same, bool *is_new, struct cm_errmsg *err)
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_RELOAD, dm_uuid);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_RELOAD, dm_uuid);
 	struct dm_info got = { .inactive_table = 0 };
 	bool is_done = dmt && (!is_read_only || dm_task_set_ro(dmt)) &&
 		       (!may_be_same || dm_task_suppress_identical_reload(dmt)) &&
 		       targets_add(dmt, target, target_count) && dm_task_run(dmt) &&
 		       dm_task_get_info(dmt, &got);
 
-	if (dmt)
-		dm_task_destroy(dmt);
 	*is_new = got.inactive_table;
 	return is_done ? 0 : failed(err, "load a table for", dm_uuid);
 }
@@ -664,27 +585,15 @@ int dmdev_load(const char *dm_uuid, const struct dmdev_target *target, uint32_t 
 	return load(dm_uuid, target, target_count, is_read_only, false, &is_new, err);
 }
 
-static int simple(int type, const char *what, const char *dm_uuid, struct cm_errmsg *err)
-{
-	struct dm_task *dmt = task_by_uuid(type, dm_uuid);
-	bool is_done = dmt && dm_task_run(dmt);
-
-	if (dmt)
-		dm_task_destroy(dmt);
-	return is_done ? 0 : failed(err, what, dm_uuid);
-}
-
 int dmdev_query(const char *dm_uuid, const char *text, char reply[DMDEV_PARAMS_BYTES],
 		struct cm_errmsg *err)
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_TARGET_MSG, dm_uuid);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_TARGET_MSG, dm_uuid);
 	bool is_done = dmt && dm_task_set_sector(dmt, 0) && dm_task_set_message(dmt, text) &&
 		       dm_task_run(dmt);
 	const char *said = is_done ? dm_task_get_message_response(dmt) : NULL;
 
 	(void)snprintf(reply, DMDEV_PARAMS_BYTES, "%s", said ? said : "");
-	if (dmt)
-		dm_task_destroy(dmt);
 	return is_done ? 0 : failed(err, "send a message to", dm_uuid);
 }
 
@@ -698,12 +607,11 @@ int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err)
 int dmdev_swap_same(const char *dm_uuid, dmdev_edit_fn *edit, const void *ctx, uint32_t *cookie,
 		    struct cm_errmsg *err)
 {
-	struct dm_pool *mem = dm_pool_create("table", 4096);
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_TABLE, dm_uuid);
+	DM_POOL_AUTO *mem = dm_pool_create("table", 4096);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_TABLE, dm_uuid);
 	struct dmdev_target *target = NULL;
 	void *next = NULL;
 	struct dm_info got;
-	int r;
 
 	if (mem && dmt && dm_task_run(dmt) && dm_task_get_info(dmt, &got) && got.target_count > 0)
 		target = dm_pool_zalloc(mem, (size_t)got.target_count * sizeof(*target));
@@ -717,31 +625,27 @@ int dmdev_swap_same(const char *dm_uuid, dmdev_edit_fn *edit, const void *ctx, u
 		if (edit && !edit(ctx, mem, at))
 			target = NULL;
 	}
-	r = !target ? failed(err, "read the table of", dm_uuid) :
-	    dmdev_swap(&(struct dmdev_create){
+	if (!target)
+		return failed(err, "read the table of", dm_uuid);
+	return dmdev_swap(&(struct dmdev_create){
 		.dm_name = dm_task_get_name(dmt), .dm_uuid = dm_uuid, .is_hidden = true,
 		.is_read_only = got.read_only, .target_count = (uint32_t)got.target_count,
 		.target = target, .cookie = cookie }, err);
-	if (mem)
-		dm_pool_destroy(mem);
-	if (dmt)
-		dm_task_destroy(dmt);
-	return r;
 }
 
 int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err)
 {
-	return simple(DM_DEVICE_CLEAR, "clear the inactive table of", dm_uuid, err);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_CLEAR, dm_uuid);
+
+	return dmt && dm_task_run(dmt) ? 0 : failed(err, "clear the inactive table of", dm_uuid);
 }
 
 static int suspend(const char *dm_uuid, bool flushes, struct cm_errmsg *err)
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_SUSPEND, dm_uuid);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_SUSPEND, dm_uuid);
 	bool is_done = dmt && (flushes || dm_task_no_flush(dmt)) &&
 		       dm_task_skip_lockfs(dmt) && dm_task_run(dmt);
 
-	if (dmt)
-		dm_task_destroy(dmt);
 	return is_done ? 0 : failed(err, "suspend", dm_uuid);
 }
 
@@ -764,12 +668,10 @@ void dmdev_cookie_create(uint32_t *cookie)
 
 static int resume(const char *dm_uuid, bool is_hidden, uint32_t *cookie, struct cm_errmsg *err)
 {
-	struct dm_task *dmt = task_by_uuid(DM_DEVICE_RESUME, dm_uuid);
+	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_RESUME, dm_uuid);
 	bool is_done =
 		dmt && dm_task_set_cookie(dmt, cookie, udev_flags(is_hidden)) && dm_task_run(dmt);
 
-	if (dmt)
-		dm_task_destroy(dmt);
 	return is_done ? 0 : failed(err, "resume", dm_uuid);
 }
 
@@ -788,7 +690,7 @@ int dmdev_resume(const char *dm_uuid, uint32_t *cookie, struct cm_errmsg *err)
 int dmdev_swap(const struct dmdev_create *device, struct cm_errmsg *err)
 {
 	struct cm_errmsg ignored;
-	struct dm_task *dmt;
+	DM_TASK_AUTO *dmt = NULL;
 	struct mir_dev dev;
 	uint32_t ahead_sect;
 	bool is_known = read_ahead_get(device->dm_uuid, &dev, &ahead_sect);
@@ -807,8 +709,6 @@ int dmdev_swap(const struct dmdev_create *device, struct cm_errmsg *err)
 	} else if (is_known) {
 		dmdev_read_ahead(dev, ahead_sect);
 	}
-	if (dmt)
-		dm_task_destroy(dmt);
 	return r;
 }
 
@@ -838,14 +738,12 @@ int dmdev_renew(const char *dm_uuid, const struct dmdev_target *target, uint32_t
 
 static int uuid_of(const char *name, char uuid[DMDEV_UUID_BYTES])
 {
-	struct dm_task *dmt = task_create(DM_DEVICE_INFO);
+	DM_TASK_AUTO *dmt = task_create(DM_DEVICE_INFO);
 	const char *found = NULL;
 
 	if (dmt && dm_task_set_name(dmt, name) && dm_task_run(dmt))
 		found = dm_task_get_uuid(dmt);
 	(void)snprintf(uuid, DMDEV_UUID_BYTES, "%.128s", found ? found : "");
-	if (dmt)
-		dm_task_destroy(dmt);
 	return *uuid ? 0 : -ENOENT;
 }
 

@@ -6,11 +6,10 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
-#include <libdevmapper.h>
-
 #include "base/dev_number.h"
 #include "base/file.h"
 #include "base/sysfs.h"
+#include "lib/device/dm_auto.h"
 #include "lib/device/dmdev.h"
 
 /* The kernel keeps these up to date by itself, and sends no command for them. */
@@ -49,7 +48,7 @@ static bool line_parse(int request, const char *name,
 		       void (*parse)(const char *, struct multipath_state *),
 		       struct multipath_state *state)
 {
-	struct dm_task *task = dm_task_create(request);
+	DM_TASK_AUTO *task = dm_task_create(request);
 	char *type = NULL, *params = NULL;
 	uint64_t start, len;
 	bool is_map;
@@ -63,7 +62,6 @@ static bool line_parse(int request, const char *name,
 	is_map = type && params && !strcmp(type, "multipath");
 	if (is_map)
 		parse(params, state);
-	dm_task_destroy(task);
 	return is_map;
 }
 
@@ -80,14 +78,11 @@ bool multipath_read(const char *name, struct multipath_state *state)
 
 bool multipath_set_queueing(const char *name, bool queues)
 {
-	struct dm_task *task = dm_task_create(DM_DEVICE_TARGET_MSG);
-	bool is_done = task && dm_task_set_name(task, name) && dm_task_set_sector(task, 0) &&
-		       dm_task_set_message(task, queues ? "queue_if_no_path" : "fail_if_no_path") &&
-		       dm_task_run(task);
+	DM_TASK_AUTO *task = dm_task_create(DM_DEVICE_TARGET_MSG);
 
-	if (task)
-		dm_task_destroy(task);
-	return is_done;
+	return task && dm_task_set_name(task, name) && dm_task_set_sector(task, 0) &&
+	       dm_task_set_message(task, queues ? "queue_if_no_path" : "fail_if_no_path") &&
+	       dm_task_run(task);
 }
 
 static bool attribute_read(const char *dir, const char *attribute, char text[DMDEV_NAME_BYTES])

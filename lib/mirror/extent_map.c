@@ -10,10 +10,9 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include <libdevmapper.h>
-
 #include "base/block_path.h"
 #include "base/hash.h"
+#include "lib/device/dm_auto.h"
 #include "lib/device/pv_binding.h"
 #include "lib/device/pvdev.h"
 #include "lib/device/queue_limits.h"
@@ -130,7 +129,7 @@ static void target_walk(struct live_area *area, const char *type, char *params, 
 /* Other targets, such as error, map no extents. Returns the table's length, or 0 if unknown. */
 static uint64_t table_walk(struct mir_dev dev, area_visit *visit, void *ctx)
 {
-	struct dm_task *task = dm_task_create(DM_DEVICE_TABLE);
+	DM_TASK_AUTO *task = dm_task_create(DM_DEVICE_TABLE);
 	uint64_t len_sect = 0;
 	void *next = NULL;
 
@@ -149,7 +148,6 @@ static uint64_t table_walk(struct mir_dev dev, area_visit *visit, void *ctx)
 			len_sect += area.len_sect;
 		} while (next);
 	}
-	dm_task_destroy(task);
 	return len_sect;
 }
 

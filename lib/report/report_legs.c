@@ -10,7 +10,6 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <libdevmapper.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,6 +25,7 @@
 #include "lib/activate/guard.h"
 #include "lib/activate/leg_devices.h"
 #include "lib/activate/target.h"
+#include "lib/device/dm_auto.h"
 #include "lib/device/private_name.h"
 #include "lib/device/queue_limits.h"
 #include "lib/report/report_int.h"
@@ -86,7 +86,7 @@ static void disks_read(struct mir_dev dev, char disks[REPORT_TEXT_BYTES])
 
 static void leg_read(struct mir_dev dev, struct report_leg *leg)
 {
-	struct dm_pool *mem = dm_pool_create("leg", 512);
+	DM_POOL_AUTO *mem = dm_pool_create("leg", 512);
 	char dm_name[REPORT_NAME_BYTES], uuid[8], *vg, *lv, *layer;
 
 	leg->major = dev.major;
@@ -101,8 +101,6 @@ static void leg_read(struct mir_dev dev, struct report_leg *leg)
 	if (!*leg->name)
 		(void)snprintf(leg->name, sizeof(leg->name), "%u:%u", dev.major, dev.minor);
 	disks_read(dev, leg->disks);
-	if (mem)
-		dm_pool_destroy(mem);
 }
 
 static void legs_read(struct report_mirror *mirror, const struct mir_live *live, bool with_devices)
@@ -230,14 +228,9 @@ static enum report_leg_health health_of(dm_status_mirror_health_t letter)
 			   REPORT_LEG_UNKNOWN;
 }
 
-static bool is_device(struct mir_dev a, struct mir_dev b)
-{
-	return a.major == b.major && a.minor == b.minor;
-}
-
 static void status_read(struct report_mirror *mirror, const struct mir_live *live)
 {
-	struct dm_pool *mem = dm_pool_create("status", 512);
+	DM_POOL_AUTO *mem = dm_pool_create("status", 512);
 	struct dm_status_mirror *status;
 	struct target target;
 
@@ -249,15 +242,13 @@ static void status_read(struct report_mirror *mirror, const struct mir_live *liv
 			uint32_t nr = live->entry_leg[i];
 
 			/* A leg that is alone is in the table twice. */
-			if ((is_device(dev, live->leg[nr]) ||
-			     is_device(dev, live->write_only[nr])) &&
+			if ((mir_dev_equal(dev, live->leg[nr]) ||
+			     mir_dev_equal(dev, live->write_only[nr])) &&
 			    health > mirror->leg[nr].health)
 				mirror->leg[nr].health = health;
 		}
 	if (target.task)
 		dm_task_destroy(target.task);
-	if (mem)
-		dm_pool_destroy(mem);
 }
 
 /* A leg that fails raises an event (fail_mirror() in dm-raid1.c); a new table, where all are well

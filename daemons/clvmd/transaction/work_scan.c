@@ -58,14 +58,11 @@ static bool is_mirror_of_ours(const char *uuid, struct mir_live *live)
 static void new_log_say(const char *name)
 {
 	const char *end = strstr(name, "_mlog-new");
-	struct dm_pool *mem = end && !strcmp(end, "_mlog-new") ? dm_pool_create("scan", 512) : NULL;
-	char *vg, *lv, *layer;
+	char *vg = strndupa(name, DMDEV_NAME_BYTES), *lv, *layer;
 
-	if (!mem)
-		return;
-	if (dm_split_lvm_name(mem, name, &vg, &lv, &layer) && !strcmp(layer, "new"))
+	if (end && !strcmp(end, "_mlog-new") && dm_split_lvm_name(NULL, NULL, &vg, &lv, &layer) &&
+	    !strcmp(layer, "new"))
 		work_say(WORK_LINE_STRAYS " %s %.*s", vg, (int)(strlen(lv) - strlen("_mlog")), lv);
-	dm_pool_destroy(mem);
 }
 
 static void collect(void *ctx, const char *name, const char *uuid)
@@ -99,22 +96,16 @@ static void collect(void *ctx, const char *name, const char *uuid)
 static int record_adopt(const struct found *found, const struct mir_live *live, struct record *rec,
 			struct cm_errmsg *err)
 {
-	struct dm_pool *mem = dm_pool_create("scan", 512);
-	char *vg = NULL, *lv = NULL, *layer = NULL;
-	int r = -ENOMEM;
+	char *vg = strdupa(found->name), *lv, *layer;
 
-	memset(rec, 0, sizeof(*rec));
-	if (mem && dm_split_lvm_name(mem, found->name, &vg, &lv, &layer) && *vg && *lv) {
-		rec->phase = RECORD_ACTIVE;
-		(void)snprintf(rec->vg, sizeof(rec->vg), "%.127s", vg);
-		(void)snprintf(rec->lv, sizeof(rec->lv), "%.127s", lv);
-		(void)snprintf(rec->dm_uuid, sizeof(rec->dm_uuid), "%.68s", found->uuid);
-		(void)snprintf(rec->log_uuid, sizeof(rec->log_uuid), "%.128s", live->log_uuid);
-		r = record_write(rec, err);
-	}
-	if (mem)
-		dm_pool_destroy(mem);
-	return r;
+	if (!dm_split_lvm_name(NULL, NULL, &vg, &lv, &layer) || !*vg || !*lv)
+		return -EINVAL;
+	*rec = (struct record){ .phase = RECORD_ACTIVE };
+	(void)snprintf(rec->vg, sizeof(rec->vg), "%.127s", vg);
+	(void)snprintf(rec->lv, sizeof(rec->lv), "%.127s", lv);
+	(void)snprintf(rec->dm_uuid, sizeof(rec->dm_uuid), "%.68s", found->uuid);
+	(void)snprintf(rec->log_uuid, sizeof(rec->log_uuid), "%.128s", live->log_uuid);
+	return record_write(rec, err);
 }
 
 static void say_mirror(const struct record *rec)
