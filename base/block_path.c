@@ -7,12 +7,19 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+struct block_dir block_dir(dev_t dev)
+{
+	struct block_dir dir;
+
+	(void)snprintf(dir.text, sizeof(dir.text), "/sys/dev/block/%u:%u", major(dev), minor(dev));
+	return dir;
+}
+
 const char *block_path(dev_t dev, char path[BLOCK_PATH_BYTES])
 {
-	char link[BLOCK_PATH_BYTES], target[PATH_MAX] = "";
+	char target[PATH_MAX] = "";
 
-	(void)snprintf(link, sizeof(link), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-	if (!dev || readlink(link, target, sizeof(target) - 1) < 0) {
+	if (!dev || readlink(block_dir(dev).text, target, sizeof(target) - 1) < 0) {
 		(void)snprintf(path, BLOCK_PATH_BYTES, "[unknown]");
 		return path;
 	}

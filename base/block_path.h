@@ -13,4 +13,11 @@
 /* The node of @dev in /dev, or "[unknown]". Returns @path. */
 const char *block_path(dev_t dev, char path[BLOCK_PATH_BYTES]);
 
+struct block_dir {
+	char text[40];
+};
+
+/* The directory of @dev in sysfs. */
+struct block_dir block_dir(dev_t dev);
+
 #endif

@@ -5,8 +5,10 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "lib/device/dmdev.h"
 
 #define INSTANCE_BYTES 32
@@ -25,12 +27,10 @@ static bool instance_read(const char *dm_uuid, char instance[INSTANCE_BYTES])
 	struct cm_errmsg ignored;
 	struct dmdev_info info;
 	struct stat st;
-	char path[64];
 
 	if (dmdev_info(dm_uuid, &info, &ignored) || !info.exists)
 		return false;
-	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u", info.dev.major, info.dev.minor);
-	return !stat(path, &st) &&
+	return !stat(block_dir(makedev(info.dev.major, info.dev.minor)).text, &st) &&
 	       snprintf(instance, INSTANCE_BYTES, "%llu", (unsigned long long)st.st_ino) > 0;
 }
 

@@ -4,19 +4,18 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "base/sysfs.h"
 #include "lib/device/provisioning.h"
 #include "lib/device/pvdev.h"
 
 bool sparse_area_is_safe(const struct mir_area *area, struct mir_dev pv)
 {
-	char dir[64];
-
-	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", pv.major, pv.minor);
 	return area->is_staying || mir_tags_have(area->pv_tag, SPARSE_TAG) ||
-	       provisioning_reads_zeros(dir);
+	       provisioning_reads_zeros(block_dir(makedev(pv.major, pv.minor)).text);
 }
 
 bool sparse_start_is_safe(const struct mir *mir)

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <sys/utsname.h>
 
+#include "base/block_path.h"
 #include "base/file.h"
 #include "base/sysfs.h"
 
@@ -140,11 +140,8 @@ struct array_ids array_ids_at(const char *dir)
 struct array_ids array_ids_of(const char *device)
 {
 	struct stat st;
-	char dir[64];
 
 	if (stat(device, &st) || !S_ISBLK(st.st_mode))
 		return (struct array_ids){ "" };
-	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(st.st_rdev),
-		       minor(st.st_rdev));
-	return array_ids_at(dir);
+	return array_ids_at(block_dir(st.st_rdev).text);
 }

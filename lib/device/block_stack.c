@@ -13,6 +13,8 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/block_path.h"
+#include "base/dev_number.h"
 #include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/mount_table.h"
@@ -125,21 +127,17 @@ static bool drops_flushes(const char *path, const void *except)
 
 bool block_stack_drops_flushes(dev_t dev, const char *except)
 {
-	char dir[64];
-
-	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-	return any_above(dir, drops_flushes, except);
+	return any_above(block_dir(dev).text, drops_flushes, except);
 }
 
 /* The device whose directory in sysfs is @relative to that of @file, or 0. */
 static dev_t device_beside(const char *file, const char *relative)
 {
-	unsigned int major_nr, minor_nr;
 	char text[32];
 
 	(void)cm_sysfs_line(text, sizeof(text), "%.*s%s/dev", (int)(basename(file) - file), file,
 			    relative);
-	return sscanf(text, "%9u:%9u", &major_nr, &minor_nr) == 2 ? makedev(major_nr, minor_nr) : 0;
+	return cm_dev_parse(text, NULL);
 }
 
 /* A loop device is no holder. A path outside /dev may be on a file system that hangs. */

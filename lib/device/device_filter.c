@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 
 #include <libdevmapper.h>
 
+#include "base/block_path.h"
 #include "lib/device/devices_file.h"
 #include "lib/lvm/lvm_cmd.h"
 
@@ -180,7 +180,6 @@ static bool patterns_accept(const struct pattern *first, const struct alias *ali
 
 bool device_filter_accepts(const struct device_filter *filter, const char *path)
 {
-	char dir[64];
 	struct stat st;
 
 	if (!filter || stat(path, &st) || !S_ISBLK(st.st_mode))
@@ -188,9 +187,7 @@ bool device_filter_accepts(const struct device_filter *filter, const char *path)
 	if (!filter->devices_file)
 		return patterns_accept(filter->global, filter->aliases, st.st_rdev) &&
 		       patterns_accept(filter->local, filter->aliases, st.st_rdev);
-	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(st.st_rdev),
-		       minor(st.st_rdev));
-	return devices_file_lists(filter->devices_file, st.st_rdev, dir);
+	return devices_file_lists(filter->devices_file, st.st_rdev, block_dir(st.st_rdev).text);
 }
 
 const char *device_filter_name(const struct device_filter *filter, const char *path)

@@ -12,21 +12,16 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "base/dev_number.h"
 #include "base/file.h"
 #include "base/hash.h"
 #include "base/sysfs.h"
 #include "lib/device/multipath.h"
 
-#define DIR_BYTES	48U
 #define LEVELS_MAX	16U
 
 enum layer { LAYER_DISK, LAYER_MULTIPATH, LAYER_ABOVE, LAYER_EMPTY };
-
-static void dir_of(dev_t dev, char dir[DIR_BYTES])
-{
-	(void)snprintf(dir, DIR_BYTES, "/sys/dev/block/%u:%u", major(dev), minor(dev));
-}
 
 static enum layer descend(struct lun_id *id, dev_t below, uint64_t offset_sect)
 {
@@ -129,17 +124,17 @@ bool lun_id_read(dev_t dev, struct lun_id *id)
 {
 	struct lun_id found = { .disk = dev };
 	enum layer layer = LAYER_ABOVE;
-	char dir[DIR_BYTES];
+	struct block_dir dir;
 
 	for (unsigned int level = 0; layer == LAYER_ABOVE && level < LEVELS_MAX; level++) {
-		dir_of(found.disk, dir);
-		layer = layer_follow(dir, &found);
+		dir = block_dir(found.disk);
+		layer = layer_follow(dir.text, &found);
 	}
-	found.instance = layer == LAYER_EMPTY ? 0 : instance_read(dir);
+	found.instance = layer == LAYER_EMPTY ? 0 : instance_read(dir.text);
 	if (!found.instance)
 		return false;
-	found.wwid = layer == LAYER_MULTIPATH ? paths_wwid_read(dir, found.offset_sect) :
-						wwid_read(dir, found.offset_sect);
+	found.wwid = layer == LAYER_MULTIPATH ? paths_wwid_read(dir.text, found.offset_sect) :
+						wwid_read(dir.text, found.offset_sect);
 	*id = found;
 	return true;
 }
@@ -154,21 +149,19 @@ bool lun_id_equal(const struct lun_id *a, const struct lun_id *b)
 
 bool lun_id_is_path_of(dev_t path, dev_t dev)
 {
-	char dir[DIR_BYTES], map_dir[DIR_BYTES], text[PATH_MAX];
+	struct block_dir dir = block_dir(path);
+	char text[PATH_MAX];
 	struct lun_id single, map;
 
-	dir_of(path, dir);
-	if (cm_sysfs_line(text, sizeof(text), "%s/dm/name", dir) || !lun_id_read(path, &single) ||
-	    !lun_id_read(dev, &map) || single.offset_sect != map.offset_sect)
+	if (cm_sysfs_line(text, sizeof(text), "%s/dm/name", dir.text) ||
+	    !lun_id_read(path, &single) || !lun_id_read(dev, &map) ||
+	    single.offset_sect != map.offset_sect)
 		return false;
-	dir_of(map.disk, map_dir);
-	return realpath(map_dir, text) && multipath_is_path_of(dir, basename(text));
+	return realpath(block_dir(map.disk).text, text) &&
+	       multipath_is_path_of(dir.text, basename(text));
 }
 
 bool lun_id_is_attached(const struct lun_id *id)
 {
-	char dir[DIR_BYTES];
-
-	dir_of(id->disk, dir);
-	return id->instance && instance_read(dir) == id->instance;
+	return id->instance && instance_read(block_dir(id->disk).text) == id->instance;
 }

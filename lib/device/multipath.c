@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
+#include "base/block_path.h"
 #include "base/dev_number.h"
 #include "base/file.h"
 #include "base/sysfs.h"
@@ -119,11 +120,8 @@ static void slaves_walk(const char *dir, multipath_fn *fn, void *ctx)
 
 void multipath_each_at(dev_t dev, multipath_fn *fn, void *ctx)
 {
-	char dir[64];
-
-	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-	if (!map_visit(dir, fn, ctx))
-		slaves_walk(dir, fn, ctx);
+	if (!map_visit(block_dir(dev).text, fn, ctx))
+		slaves_walk(block_dir(dev).text, fn, ctx);
 }
 
 bool multipath_is_map(const char *dir)

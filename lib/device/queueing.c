@@ -9,6 +9,7 @@
 #include <sys/param.h>
 #include <sys/sysmacros.h>
 
+#include "base/block_path.h"
 #include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/dmdev.h"
@@ -114,12 +115,10 @@ bool queueing_is_unlimited(dev_t dev, bool has_timeout, char **cache)
 {
 	struct search search = { .cache = cache };
 	struct lun_id lun = { .disk = dev };
-	char dir[64];
 
 	if (!has_timeout)
 		multipath_each_at(dev, map_visit, &search);
 	(void)lun_id_read(dev, &lun);
-	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(lun.disk), minor(lun.disk));
-	nvme_controllers_each(dir, timeouts_visit, &search);
+	nvme_controllers_each(block_dir(lun.disk).text, timeouts_visit, &search);
 	return search.is_unlimited;
 }

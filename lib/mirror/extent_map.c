@@ -218,10 +218,7 @@ bool extent_map_has_copy(struct mir_dev dev)
 
 static void device_check(void *has_vanished, dev_t device)
 {
-	char path[48];
-
-	(void)snprintf(path, sizeof(path), "/sys/dev/block/%u:%u", major(device), minor(device));
-	*(bool *)has_vanished |= access(path, F_OK) != 0;
+	*(bool *)has_vanished |= access(block_dir(device).text, F_OK) != 0;
 }
 
 bool extent_map_has_vanished(struct mir_dev dev)

@@ -9,6 +9,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "base/file.h"
 #include "base/sysfs.h"
 #include "daemons/clvmd/monitor/observe.h"
@@ -91,13 +92,9 @@ static void map_changed(struct model *model, const char *name)
 	(void)snprintf(dir, sizeof(dir), "/sys/class/block/%s", name);
 	if (!multipath_is_map(dir))
 		return;
-	dm_list_iterate_items(vg, &model->vgs) {
-		dm_list_iterate_items(pv, &vg->pvs) {
-			(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(pv->dev),
-				       minor(pv->dev));
-			model->disk_changes += multipath_is_path_of(dir, name);
-		}
-	}
+	dm_list_iterate_items(vg, &model->vgs)
+		dm_list_iterate_items(pv, &vg->pvs)
+			model->disk_changes += multipath_is_path_of(block_dir(pv->dev).text, name);
 }
 
 static void map_note(void *has_map, const struct multipath_map *map)

@@ -6,6 +6,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "daemons/clvmd/survey/inventory.h"
 #include "daemons/clvmd/survey/survey.h"
 #include "lib/device/pvdev.h"
@@ -32,26 +33,16 @@ struct label {
 
 static const struct storage_facts *surveyed;	/* for the check, which runs in a child */
 
-static const char *path_of(struct dm_pool *mem, dev_t dev)
-{
-	char link[64], target[PATH_MAX] = "", *name, *path;
-
-	(void)snprintf(link, sizeof(link), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-	(void)!readlink(link, target, sizeof(target) - 1);
-	name = basename(target);
-	while (strchr(name, '!'))	/* sysfs has cciss!c0d0 for cciss/c0d0 */
-		*strchr(name, '!') = '/';
-	(void)stpcpy(stpcpy(POOL_ARRAY(mem, path, sizeof("/dev/") + strlen(name)), "/dev/"), name);
-	return path;
-}
-
 void survey_pvs_ask(struct checks *checks, const struct storage_facts *storage)
 {
 	EACH_OF(vg, &storage->probes, vg) {
 		EACH_OF(pv, vg, pv) {
+			char *path;
+
 			if (pv->reach != REACH_OK)
 				continue;
-			pv->path = path_of(storage->mem, pv->dev);
+			POOL_ARRAY(storage->mem, path, BLOCK_PATH_BYTES);
+			pv->path = block_path(pv->dev, path);
 			checks_add(checks, pv->uuid, label_check, pv->path);
 		}
 	}

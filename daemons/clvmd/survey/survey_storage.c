@@ -3,10 +3,10 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/sysmacros.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "base/block_path.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "daemons/clvmd/common/vg_lockspace.h"
@@ -17,13 +17,12 @@
 
 static void device_set(json_t *pv, dev_t dev)
 {
-	char dir[64], name[PATH_MAX] = "";
+	char name[PATH_MAX] = "";
 
-	(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-	report_sysfs_line(name, sizeof(name), "%s/dm/name", dir);
+	report_sysfs_line(name, sizeof(name), "%s/dm/name", block_dir(dev).text);
 	if (*name)
 		doc_printf(pv, "device", "/dev/mapper/%s", name);
-	else if (readlink(dir, name, sizeof(name) - 1) > 0)
+	else if (readlink(block_dir(dev).text, name, sizeof(name) - 1) > 0)
 		doc_printf(pv, "device", "/dev/%s", basename(name));
 }
 

@@ -4,8 +4,8 @@
  * because device-mapper would ask cmirrord. It opens no mirror, and enters no file system.
  */
 #include <string.h>
-#include <sys/sysmacros.h>
 
+#include "base/block_path.h"
 #include "base/file.h"
 #include "base/sysfs.h"
 #include "lib/device/mount_table.h"
@@ -58,10 +58,9 @@ static void uses_add(struct device_facts *devices, enum use_kind kind, const cha
 	MOUNT_EACH(mount, table) {
 		struct use_facts use = { .kind = kind };
 		dev_t dev = mount_device(&mount);
-		char dir[64];
 
-		(void)snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-		if (!dev || !HAS_ROOM(devices, use) || !mirror_find(dir, DEPTH_MAX, use.mirror))
+		if (!dev || !HAS_ROOM(devices, use) ||
+		    !mirror_find(block_dir(dev).text, DEPTH_MAX, use.mirror))
 			continue;
 		FACT_SET(use.where, mount.point);
 		FACT_SET(use.type, mount.type);
