@@ -16,7 +16,6 @@
 #include "lib/daemon/temporary.h"
 #include "lib/device/private_name.h"
 
-#define PATH_BYTES	256
 #define TEXT_BYTES	2048
 #define TABLE_WAIT_MS	20000u
 
@@ -58,20 +57,27 @@ int record_dir_create(struct cm_errmsg *err)
 	return r;
 }
 
-static void path_of(const char *dm_uuid, const char *suffix, char path[PATH_BYTES])
+struct record_path record_path(const char *dm_uuid, const char *suffix)
 {
+	struct record_path path;
+
 	CM_ASSERT(cvw_dm_uuid_is_valid(dm_uuid));
-	(void)snprintf(path, PATH_BYTES, "%s/%s%s", RECORD_DIR, dm_uuid, suffix);
+	(void)snprintf(path.text, sizeof(path.text), "%s/%s%s", RECORD_DIR, dm_uuid, suffix);
+	return path;
 }
 
-static int file_write(const char *path, const char *text)
+/* A @text of NULL removes the file. */
+static int file_set(const char *dm_uuid, const char *suffix, const char *text)
 {
-	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600), r = 0;
-	size_t len = strlen(text);
+	struct record_path path = record_path(dm_uuid, suffix);
+	int fd, r = 0;
 
+	if (!text)
+		return unlink(path.text) && errno != ENOENT ? -errno : 0;
+	fd = open(path.text, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return -errno;
-	if (write(fd, text, len) != (ssize_t)len)
+	if (write(fd, text, strlen(text)) != (ssize_t)strlen(text))
 		r = -EIO;
 	(void)close(fd);
 	return r;
@@ -79,10 +85,10 @@ static int file_write(const char *path, const char *text)
 
 int record_write(const struct record *record, struct cm_errmsg *err)
 {
-	char path[PATH_BYTES], text[TEXT_BYTES];
+	char text[TEXT_BYTES];
 	int r, n;
 
-	path_of(record->dm_uuid, "", path);
+	CM_ASSERT(cvw_dm_uuid_is_valid(record->dm_uuid));
 	n = snprintf(text, sizeof(text),
 		     "phase=%d\nall=%d\nvg=%s\nlv=%s\ndm_uuid=%s\nlog_uuid=%s\n"
 		     "vg_lock_args=%s\nlv_lock_args=%s\nextents=%llx\n"
@@ -95,17 +101,16 @@ int record_write(const struct record *record, struct cm_errmsg *err)
 	CM_ASSERT(n > 0 && n < (int)sizeof(text));
 	r = file_replace(RECORD_DIR, record->dm_uuid, FILE_CACHED, text, (size_t)n);
 	if (r)
-		cm_err_set(err, "cannot write %s: %s", path, cm_strerror(r));
+		cm_err_set(err, "cannot write " RECORD_DIR "/%s: %s", record->dm_uuid,
+			   cm_strerror(r));
 	return r;
 }
 
 uint64_t record_generation(const char *dm_uuid)
 {
-	char path[PATH_BYTES];
 	struct stat st;
 
-	path_of(dm_uuid, "", path);
-	if (stat(path, &st))
+	if (stat(record_path(dm_uuid, "").text, &st))
 		return 0;
 	return (uint64_t)st.st_mtim.tv_sec * 1000000000 + (uint64_t)st.st_mtim.tv_nsec + st.st_ino;
 }
@@ -147,29 +152,22 @@ static void line_take(struct record *r, const char *key, const char *value)
 		text_copy(r->lv_lock_args, sizeof(r->lv_lock_args), value);
 }
 
-static int text_read(const char *path, char text[TEXT_BYTES])
+static int text_read(const char *dm_uuid, const char *suffix, char text[TEXT_BYTES])
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	ssize_t n;
+	ssize_t n = file_head(record_path(dm_uuid, suffix).text, text, TEXT_BYTES - 1);
 
-	if (fd < 0)
-		return -errno;
-	n = read(fd, text, TEXT_BYTES - 1);
-	(void)close(fd);
 	if (n < 0)
-		return -EIO;
+		return (int)n;
 	text[n] = '\0';
 	return 0;
 }
 
 static int record_parse(const char *dm_uuid, struct record *record)
 {
-	char path[PATH_BYTES], text[TEXT_BYTES], *at, *line;
+	char text[TEXT_BYTES], *at, *line;
 	struct record got;
-	int r;
+	int r = text_read(dm_uuid, "", text);
 
-	path_of(dm_uuid, "", path);
-	r = text_read(path, text);
 	if (r)
 		return r;
 	memset(&got, 0, sizeof(got));
@@ -200,10 +198,7 @@ int record_read(const char *dm_uuid, struct record *record)
 
 void record_remove(const char *dm_uuid)
 {
-	char path[PATH_BYTES];
-
-	path_of(dm_uuid, "", path);
-	(void)unlink(path);
+	(void)file_set(dm_uuid, "", NULL);
 	(void)record_monitor(dm_uuid, true);
 	record_reload_set(dm_uuid, NULL);
 	record_events_set(dm_uuid, 0);
@@ -214,64 +209,40 @@ void record_remove(const char *dm_uuid)
 
 int record_monitor(const char *dm_uuid, bool is_on)
 {
-	char path[PATH_BYTES];
-
-	path_of(dm_uuid, ".unmonitored", path);
-	if (!is_on)
-		return file_write(path, "");
-	return unlink(path) && errno != ENOENT ? -errno : 0;
+	return file_set(dm_uuid, ".unmonitored", is_on ? NULL : "");
 }
 
 bool record_is_monitored(const char *dm_uuid)
 {
-	char path[PATH_BYTES];
-
-	path_of(dm_uuid, ".unmonitored", path);
-	return access(path, F_OK) != 0;
+	return access(record_path(dm_uuid, ".unmonitored").text, F_OK) != 0;
 }
 
 void record_reload_set(const char *dm_uuid, const char *error)
 {
-	char path[PATH_BYTES];
-
-	path_of(dm_uuid, ".reload", path);
-	(void)(error ? file_write(path, error) : unlink(path));
+	(void)file_set(dm_uuid, ".reload", error);
 }
 
 bool record_reload_is_due(const char *dm_uuid, struct cm_errmsg *error)
 {
-	char path[PATH_BYTES], text[TEXT_BYTES];
+	char text[TEXT_BYTES];
 
-	path_of(dm_uuid, ".reload", path);
-	if (text_read(path, text))
+	if (text_read(dm_uuid, ".reload", text))
 		return false;
 	if (error)
 		cm_err_set(error, "%s", text);
 	return true;
 }
 
-struct record_path record_path(const char *dm_uuid, const char *suffix)
-{
-	struct record_path path;
-
-	path_of(dm_uuid, suffix, path.text);
-	return path;
-}
-
 int record_change_set(const char *dm_uuid, const char *kind)
 {
-	struct record_path path = record_path(dm_uuid, ".change");
-
-	if (kind)
-		return file_write(path.text, kind);
-	return unlink(path.text) && errno != ENOENT ? -errno : 0;
+	return file_set(dm_uuid, ".change", kind);
 }
 
 void record_change_get(const char *dm_uuid, char kind[CVW_KIND_BYTES])
 {
 	char text[TEXT_BYTES] = "";
 
-	(void)text_read(record_path(dm_uuid, ".change").text, text);
+	(void)text_read(dm_uuid, ".change", text);
 	(void)snprintf(kind, CVW_KIND_BYTES, "%.31s", text);
 }
 
@@ -286,19 +257,17 @@ bool record_is_changing(const struct record *record)
 /* 0 removes the file. */
 static void number_write(const char *dm_uuid, const char *suffix, uint32_t value, uint64_t end_ms)
 {
-	char path[PATH_BYTES], text[48];
+	char text[48];
 
-	path_of(dm_uuid, suffix, path);
 	(void)snprintf(text, sizeof(text), "%llu %u", (unsigned long long)end_ms, value);
-	(void)(value ? file_write(path, text) : unlink(path));
+	(void)file_set(dm_uuid, suffix, value ? text : NULL);
 }
 
 static uint32_t number_read(const char *dm_uuid, const char *suffix)
 {
-	char path[PATH_BYTES], text[TEXT_BYTES], *rest;
+	char text[TEXT_BYTES], *rest;
 
-	path_of(dm_uuid, suffix, path);
-	if (text_read(path, text) || strtoull(text, &rest, 10) < cm_clock_ms())
+	if (text_read(dm_uuid, suffix, text) || strtoull(text, &rest, 10) < cm_clock_ms())
 		return 0;
 	return (uint32_t)strtoul(rest, NULL, 10);
 }
