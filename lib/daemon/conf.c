@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "lib/daemon/conf_syntax.h"
+#include "lib/daemon/paths.h"
 
 #define FILE_BYTES_MAX	65536u
 
@@ -17,8 +18,6 @@ static int text_read(const char *path, char *text, struct cm_errmsg *err);
 static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errmsg *err);
 static int fence_apply(const char *word, struct conf *conf, struct cm_errmsg *err);
 static int client_apply(const char *word, struct conf *conf, struct cm_errmsg *err);
-static int number_apply(const struct conf_setting *node, int64_t max, int64_t *number,
-			struct cm_errmsg *err);
 
 void conf_defaults(struct conf *conf)
 {
@@ -67,6 +66,15 @@ int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err)
 	return r;
 }
 
+struct conf conf_current(void)
+{
+	struct conf conf;
+
+	conf_defaults(&conf);
+	(void)!conf_read(CM_CONF_FILE, &conf, NULL);
+	return conf;
+}
+
 static int text_read(const char *path, char *text, struct cm_errmsg *err)
 {
 	ssize_t got;
@@ -108,27 +116,37 @@ static int tag_apply(const struct conf_token *value, struct conf *conf, struct c
 	return 0;
 }
 
-static int scrub_apply(const struct conf_setting *node, struct conf *conf, struct cm_errmsg *err)
+/* Always decimal: 090 is 90. */
+static int number_apply(const struct conf_setting *node, uint32_t max, uint32_t *number,
+			struct cm_errmsg *err)
 {
-	int64_t number = 0;
+	char *end;
+	int64_t value = strtoll(node->value.text, &end, 10);
 
-	if (number_apply(node, 100, &number, err) || !number) {
-		cm_err_set(err, "scrub_percent: must be from 1 to 100, without quotes");
+	if (node->value.is_quoted || end == node->value.text || *end || value < 0 || value > max) {
+		cm_err_set(err, "%s: must be a number from 0 to %u, without quotes or a unit",
+			   node->key.text, max);
 		return -EINVAL;
 	}
-	conf->scrub_percent = (uint32_t)number;
+	*number = (uint32_t)value;
 	return 0;
 }
 
-static int u32_apply(const struct conf_setting *node, uint32_t max, uint32_t *value,
-		     struct cm_errmsg *err)
+static int flag_apply(const struct conf_setting *node, bool *is_on, struct cm_errmsg *err)
 {
-	int64_t number = 0;
-	int r = number_apply(node, max, &number, err);
+	uint32_t number = 0;
+	int r = number_apply(node, 1, &number, err);
 
-	if (!r)
-		*value = (uint32_t)number;
+	*is_on = number;
 	return r;
+}
+
+static int scrub_apply(const struct conf_setting *node, struct conf *conf, struct cm_errmsg *err)
+{
+	if (!number_apply(node, 100, &conf->scrub_percent, err) && conf->scrub_percent)
+		return 0;
+	cm_err_set(err, "scrub_percent: must be from 1 to 100, without quotes");
+	return -EINVAL;
 }
 
 static int key_refuse(const char *key, struct cm_errmsg *err)
@@ -147,49 +165,32 @@ static int node_apply(void *ctx, const struct conf_setting *node, struct cm_errm
 {
 	const char *key = node->key.text;
 	struct conf *conf = ctx;
-	int64_t number = 0;
-	int r;
 
-	if (!strcmp(key, "proxy_witness")) {
-		r = number_apply(node, 1, &number, err);
-		if (!r)
-			conf->proxy_witness = number == 1;
-		return r;
-	}
-	if (!strcmp(key, "allow_no_fencing")) {
-		r = number_apply(node, 1, &number, err);
-		if (!r)
-			conf->allow_no_fencing = number == 1;
-		return r;
-	}
-	if (!strcmp(key, "daemon_return_timeout")) {
-		r = number_apply(node, 86400, &number, err);
-		if (!r)
-			conf->daemon_return_timeout_s = conf->daemon_return_timeout_module_s =
-				(uint32_t)number;
-		return r;
-	}
+	if (!strcmp(key, "proxy_witness"))
+		return flag_apply(node, &conf->proxy_witness, err);
+	if (!strcmp(key, "allow_no_fencing"))
+		return flag_apply(node, &conf->allow_no_fencing, err);
+	if (!strcmp(key, "daemon_return_timeout"))
+		return number_apply(node, 86400, &conf->daemon_return_timeout_s, err) ?:
+		       number_apply(node, 86400, &conf->daemon_return_timeout_module_s, err);
 	if (!strcmp(key, "self_fence"))
 		return fence_apply(node->value.text, conf, err);
 	if (!strcmp(key, "client"))
 		return client_apply(node->value.text, conf, err);
 	if (!strcmp(key, "repair_delay")) {	/* clvmd's */
-		r = number_apply(node, 86400, &number, err);
-		if (!r)
-			conf->repair_delay_s = (uint32_t)number;
 		conf->is_repair_delay_set = true;
-		return r;
+		return number_apply(node, 86400, &conf->repair_delay_s, err);
 	}
 	if (!strcmp(key, "no_path_timeout"))
-		return u32_apply(node, 86400, &conf->no_path_timeout_s, err);
+		return number_apply(node, 86400, &conf->no_path_timeout_s, err);
 	if (!strcmp(key, "snapshot_extend_wait"))
-		return u32_apply(node, 86400, &conf->snapshot_extend_wait_s, err);
+		return number_apply(node, 86400, &conf->snapshot_extend_wait_s, err);
 	if (!strcmp(key, "snapshot_store_wait"))
-		return u32_apply(node, 86400, &conf->snapshot_store_wait_s, err);
+		return number_apply(node, 86400, &conf->snapshot_store_wait_s, err);
 	if (!strcmp(key, "resync_min_rate"))
-		return u32_apply(node, UINT32_MAX, &conf->resync_min_kib_s, err);
+		return number_apply(node, UINT32_MAX, &conf->resync_min_kib_s, err);
 	if (!strcmp(key, "capacity_warning"))
-		return u32_apply(node, 100, &conf->capacity_warning_percent, err);
+		return number_apply(node, 100, &conf->capacity_warning_percent, err);
 	if (!strcmp(key, "log_format")) {
 		conf->has_log_format = true;
 		return 0;
@@ -230,21 +231,5 @@ static int client_apply(const char *word, struct conf *conf, struct cm_errmsg *e
 		cm_err_set(err, "client: must be \"auto\", \"module\" or \"connector\"");
 		return -EINVAL;
 	}
-	return 0;
-}
-
-/* Always decimal: 090 is 90. */
-static int number_apply(const struct conf_setting *node, int64_t max, int64_t *number,
-			struct cm_errmsg *err)
-{
-	char *end;
-	int64_t value = strtoll(node->value.text, &end, 10);
-
-	if (node->value.is_quoted || end == node->value.text || *end || value < 0 || value > max) {
-		cm_err_set(err, "%s: must be a number from 0 to %lld, without quotes or a unit",
-			   node->key.text, (long long)max);
-		return -EINVAL;
-	}
-	*number = value;
 	return 0;
 }

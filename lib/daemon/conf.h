@@ -60,6 +60,8 @@ void conf_defaults(struct conf *conf);
  * clvmd's keys are known.
  */
 int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Returns what cmirror.conf says now, or the defaults if it is invalid. */
+struct conf conf_current(void);
 
 /* What is to be the same on all nodes, as words key=value with a blank between them. */
 void conf_words(const struct conf *conf, char words[CONF_WORDS_BYTES]);

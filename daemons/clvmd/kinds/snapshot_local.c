@@ -64,8 +64,6 @@ static void reserve_add(const struct mir_snapshot *snapshot, bool is_beside_merg
 {
 	uint64_t store_sect = snapshot->store.len_sect, open_sect, full_sect;
 	size_t len = strlen(line);
-	struct cm_errmsg ignored;
-	struct conf conf;
 
 	if (!snapshot->chunk_sect || !dmdev_has_target_version(LOCAL_STORE_QUEUE_TARGET, 1, 1))
 		return;
@@ -77,10 +75,8 @@ static void reserve_add(const struct mir_snapshot *snapshot, bool is_beside_merg
 		return;
 	if (is_beside_merge)
 		target->len_sect = full_sect;
-	conf_defaults(&conf);
-	(void)!conf_read(CM_CONF_FILE, &conf, &ignored);
 	(void)snprintf(line + len, DMDEV_PARAMS_BYTES - len, " %" PRIu64 " %u",
-		       target->len_sect - open_sect, conf.snapshot_extend_wait_s);
+		       target->len_sect - open_sect, conf_current().snapshot_extend_wait_s);
 }
 
 /* A new table would reinstate a failed path, so it is loaded only if the store has changed. */

@@ -77,21 +77,10 @@ static int activate(const struct scrub *scrub, struct cm_errmsg *err)
 	return healing_activate(scrub->mir, err);
 }
 
-/* Read here, so that a change needs no restart. */
-static uint32_t percent_read(void)
-{
-	struct cm_errmsg ignored;
-	struct conf conf;
-
-	conf_defaults(&conf);
-	(void)!conf_read(CM_CONF_FILE, &conf, &ignored);
-	return conf.scrub_percent;
-}
-
 /* Returns whether all have finished. */
 static bool queue_run(const struct queue *queue, uint64_t requests_stamp)
 {
-	struct scrub_pace pace = { .percent = percent_read() };
+	struct scrub_pace pace = { .percent = conf_current().scrub_percent };
 	uint64_t end_ms = cm_clock_ms() + TURN_MS;
 	bool is_done = true;
 

@@ -306,12 +306,7 @@ int origins_relocate(struct job_run *run)
 
 static bool has_waited(const struct lv_store *store)
 {
-	struct cm_errmsg ignored;
-	struct conf conf;
-
-	conf_defaults(&conf);
-	(void)!conf_read(CM_CONF_FILE, &conf, &ignored);
-	return store->held_for_ms >= conf.snapshot_store_wait_s * 1000ULL;
+	return store->held_for_ms >= conf_current().snapshot_store_wait_s * 1000ULL;
 }
 
 /* Behind a multipath map, an array may have lost copies that were in its cache. */

@@ -91,17 +91,13 @@ static void space_judge(const struct gauge *gauge, const char *dir)
 
 void survey_capacity(json_t *doc, const struct report *report, const struct storage_facts *storage)
 {
-	struct cm_errmsg ignored;	/* survey_settings() reports it */
 	struct gauge gauge = { .doc = doc };
 	uint32_t members = 0;
-	struct conf conf;
 
 	if (report->has_proxy_gap)
 		survey_finding(doc, FINDING_CAPACITY, "free some memory, and restart cmirrord",
 			       "cmirrord cannot keep the witnesses of the other nodes");
-	conf_defaults(&conf);
-	(void)!conf_read(CM_CONF_FILE, &conf, &ignored);
-	gauge.warning_percent = conf.capacity_warning_percent;
+	gauge.warning_percent = conf_current().capacity_warning_percent;
 	space_judge(&gauge, CM_RUN_DIR);
 	space_judge(&gauge, CM_STATE_DIR);
 	if (!gauge.warning_percent)
