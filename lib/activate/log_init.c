@@ -70,11 +70,9 @@ static int zero_all(struct log_file log, uint64_t dev_bytes)
 
 static int classic_write(struct log_file log, const struct disk_geom *geom, const struct bits *oos)
 {
-	uint8_t *block;
+	alignas(DISK_PAGE_BYTES) uint8_t block[DISK_PAGE_BYTES];
 	int r = 0;
 
-	if (posix_memalign((void **)&block, DISK_PAGE_BYTES, DISK_PAGE_BYTES))
-		return -ENOMEM;
 	/* The header is in block 0: it goes last, so that a torn write leaves no valid log. */
 	for (uint32_t b = geom->classic_pages; !r && b-- > 0;) {
 		disk_classic_encode(geom, b, oos, false, 0, "", block);
@@ -83,7 +81,6 @@ static int classic_write(struct log_file log, const struct disk_geom *geom, cons
 		if (!r)
 			r = write_all(log, block, DISK_PAGE_BYTES, (uint64_t)b * DISK_PAGE_BYTES);
 	}
-	free(block);
 	return r;
 }
 
@@ -211,11 +208,9 @@ static struct log_file file_open(const struct mir *mir, uint32_t index, struct c
 static int classic_read(int fd, const struct disk_geom *geom, struct bits *oos)
 {
 	struct disk_classic classic = { .kind = DISK_CLASSIC_FOREIGN };
-	uint8_t *block;
+	alignas(DISK_PAGE_BYTES) uint8_t block[DISK_PAGE_BYTES];
 	int r = 0;
 
-	if (posix_memalign((void **)&block, DISK_PAGE_BYTES, DISK_PAGE_BYTES))
-		return -ENOMEM;
 	for (uint32_t b = 0; !r && b < geom->classic_pages; b++) {
 		ssize_t n = guarded_pread(fd, block, DISK_PAGE_BYTES, (off_t)b * DISK_PAGE_BYTES);
 
@@ -226,7 +221,6 @@ static int classic_read(int fd, const struct disk_geom *geom, struct bits *oos)
 			break;
 		disk_classic_import(block, b, classic.region_count, oos);
 	}
-	free(block);
 	return r;
 }
 
@@ -438,9 +432,7 @@ int log_check_room(const struct mir *mir, struct cm_errmsg *err)
 			   (unsigned long long)mir_region_count(mir), DISK_REGIONS_MAX);
 		return -E2BIG;
 	}
-	return mir->has_log ? disk_geom_init(&geom, mir->log.len_sect * SECTOR_BYTES,
-					     mir_region_count(mir), mir->region_size_sect,
-					     DISK_SLOTS_MAX, err) : 0;
+	return mir->has_log ? geom_of(mir, &geom, err) : 0;
 }
 
 /* ---- a log that was never used ---- */
