@@ -2,13 +2,14 @@
 /* attach_record.c - a record is one line: the attach request and two more keys. */
 #include "daemons/csnapd/attach_record.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "lib/daemon/lg.h"
 
 int attach_record_parse(char *line, struct attach_record *record, struct cm_errmsg *err)
@@ -74,39 +75,31 @@ void attach_record_remove(const char *id)
 	(void)unlink(csnapd_record_path(id, CSNAPD_DETACHED, path));
 }
 
-static int read_file(int dir_fd, const char *name, struct attach_record *record,
-		     struct cm_errmsg *err)
+static int read_file(const char *name, struct attach_record *record, struct cm_errmsg *err)
 {
-	char line[CTL_REQ_MAX] = "";
-	int fd = openat(dir_fd, name, O_RDONLY | O_CLOEXEC);
-	int r = fd < 0 || read(fd, line, sizeof(line) - 1) < 0 ? -errno : 0;
+	char line[CTL_REQ_MAX] = "", path[PATH_MAX];
+	ssize_t got;
 
-	if (fd >= 0)
-		close(fd);
-	if (!r)
+	(void)snprintf(path, sizeof(path), CSNAPD_RECORD_DIR "/%s", name);
+	got = file_head(path, line, sizeof(line) - 1);
+	if (got >= 0)
 		return attach_record_parse(line, record, err);
-	cm_err_set(err, "%s", cm_strerror(r));
-	return r;
+	cm_err_set(err, "%s", cm_strerror((int)got));
+	return (int)got;
 }
 
 void attach_record_each(attach_record_fn *fn, void *ctx)
 {
-	DIR *dir = opendir(CSNAPD_RECORD_DIR);
-	const struct dirent *entry;
-
-	if (!dir)
-		return;
-	while ((entry = readdir(dir))) {
-		const char *suffix = strchr(entry->d_name, '.');
+	DIR_EACH(name, CSNAPD_RECORD_DIR) {
+		const char *suffix = strchr(name, '.');
 		struct attach_record record;
 		struct cm_errmsg err;
 
 		if (suffix && strcmp(suffix, CSNAPD_DETACHED))
 			continue;
-		if (read_file(dirfd(dir), entry->d_name, &record, &err))
-			lg_err("ignoring " CSNAPD_RECORD_DIR "/%s: %s", entry->d_name, err.text);
+		if (read_file(name, &record, &err))
+			lg_err("ignoring " CSNAPD_RECORD_DIR "/%s: %s", name, err.text);
 		else
 			fn(ctx, &record, suffix != NULL);
 	}
-	closedir(dir);
 }

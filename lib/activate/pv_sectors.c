@@ -2,13 +2,13 @@
 #include "lib/activate/pv_sectors.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/sysfs.h"
 #include "lib/device/queue_limits.h"
 
 #define USUAL_BYTES	512U
@@ -47,9 +47,5 @@ void pv_sectors_remember(const char *pv_uuid, const char *path)
 
 uint32_t pv_sectors_recall(const char *pv_uuid)
 {
-	char *text = file_text(file_of(pv_uuid).text);
-	uint32_t bytes = text ? (uint32_t)strtoul(text, NULL, 10) : 0;
-
-	free(text);
-	return bytes;
+	return (uint32_t)cm_sysfs_number("%s", file_of(pv_uuid).text);
 }

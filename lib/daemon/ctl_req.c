@@ -147,10 +147,6 @@ int ctl_req_add(char *buf, size_t size, const char *key, const char *value)
 			buf[at++] = '\\';
 		buf[at++] = *value;
 	}
-	if (at + 2 > size) {
-		buf[start] = 0;
-		return -ENOSPC;
-	}
 	buf[at++] = '"';
 	buf[at] = 0;
 	return 0;

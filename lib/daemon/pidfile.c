@@ -14,8 +14,6 @@
 
 #define STAT_STARTTIME 22	/* proc(5) */
 
-static int pid_write(int fd);
-
 int pidfile_lock(const char *path, int *fd_out, struct cm_errmsg *err)
 {
 	struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
@@ -41,8 +39,8 @@ int pidfile_lock(const char *path, int *fd_out, struct cm_errmsg *err)
 		}
 		goto out_close;
 	}
-	r = pid_write(fd);
-	if (r) {
+	if (ftruncate(fd, 0) || dprintf(fd, "%d\n", (int)getpid()) < 0) {
+		r = -errno;
 		cm_err_set(err, "write to pidfile %s: %s", path, cm_strerror(r));
 		goto out_close;
 	}
@@ -73,21 +71,6 @@ pid_t pidfile_holder(const char *path)
 		pid = lock.l_pid;
 	close(fd);
 	return pid;
-}
-
-static int pid_write(int fd)
-{
-	char text[32];
-	ssize_t done;
-	int len;
-
-	len = snprintf(text, sizeof(text), "%d\n", (int)getpid());
-	if (ftruncate(fd, 0))
-		return -errno;
-	done = write(fd, text, (size_t)len);
-	if (done < 0)
-		return -errno;
-	return done == len ? 0 : -ENOSPC;
 }
 
 uint64_t process_age_ms(pid_t pid)

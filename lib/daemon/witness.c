@@ -21,6 +21,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/hash.h"
 
 #define PREFIX		"witness-"
@@ -46,14 +47,11 @@ static const char *file_path(const char *dir, const struct file *file, char path
 static int file_load(const char *dir, struct file *file)
 {
 	char path[PATH_MAX];
-	int r, fd = open(file_path(dir, file, path), O_RDONLY | O_CLOEXEC);
+	ssize_t got;
 
 	memset(file->page, 0, sizeof(file->page));
-	if (fd < 0)
-		return -errno;
-	r = read(fd, file->page, sizeof(file->page)) < 0 ? -errno : 0;
-	close(fd);
-	return r;
+	got = file_head(file_path(dir, file, path), file->page, sizeof(file->page));
+	return got < 0 ? (int)got : 0;
 }
 
 static int pages_write(const char *path, int flags, const struct file *file)
@@ -157,7 +155,7 @@ static int foreign_read(const char *dir, uint64_t log, struct witness_summary *s
 }
 
 /* Unlike file_store(), a failure keeps the old file: nothing has been promised yet. */
-static int file_replace(const char *dir, const struct file *file)
+static int foreign_store(const char *dir, const struct file *file)
 {
 	char path[PATH_MAX], temp[PATH_MAX];
 	int r;
@@ -189,8 +187,8 @@ int witness_foreign_add(const struct witness_dirs *dirs, const struct witness_su
 		witness_summary_put(&merged, &wr);
 		wr_u32(&wr, cm_crc32c(0, file.page[i], WITNESS_SUMMARY_BYTES));
 	}
-	r = file_replace(dirs->state, &file);
-	return r ? r : file_replace(dirs->run, &file);
+	r = foreign_store(dirs->state, &file);
+	return r ? r : foreign_store(dirs->run, &file);
 }
 
 int witness_foreign_read(const struct witness_dirs *dirs, const char *uuid,

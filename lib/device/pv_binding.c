@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 #include "lib/device/pv_binding.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -100,21 +98,13 @@ int pv_refusal_write(uint64_t key, const struct lun_id *lun, struct pv_refusal r
 int pv_binding_persist(uint64_t key, uint64_t wwid)
 {
 	struct history history = history_load(key);
-	int r, fd;
 
 	if (history.wwid[0] == wwid)
 		return 0;
 	memmove(history.wwid + 1, history.wwid, sizeof(history) - sizeof(wwid));
 	history.wwid[0] = wwid;
 	(void)mkdir(CM_STATE_DIR, 0700);
-	fd = open(CM_STATE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd < 0)
-		return -errno;
-	r = number_file_save(path_of(CM_STATE_DIR, key).text, &history, sizeof(history));
-	if (!r && fsync(fd))
-		r = -errno;
-	(void)close(fd);
-	return r;
+	return number_file_save(path_of(CM_STATE_DIR, key).text, &history, sizeof(history));
 }
 
 void pv_binding_forget(uint64_t key)

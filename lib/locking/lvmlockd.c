@@ -13,7 +13,6 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -351,7 +350,6 @@ static int vg_reply_await(int fd, const char *vg_name, unsigned int wait_s, stru
 int lvmlockd_vg_hold(const char *vg_name, const char *vg_lock_args, enum lvmlockd_mode mode,
 		     unsigned int wait_s, int *fd, struct cm_errmsg *err)
 {
-	static const struct timespec step = { .tv_nsec = VG_RETRY_MS * 1000000 };
 	struct lvmlockd_lv lv = { .vg_name = vg_name, .vg_lock_args = vg_lock_args };
 	struct lvmlockd_reply reply;
 	int r = 0, conn = connect_to(err);
@@ -364,7 +362,7 @@ int lvmlockd_vg_hold(const char *vg_name, const char *vg_lock_args, enum lvmlock
 		    vg_reply_await(conn, vg_name, wait_s, err) ?: reply_read(conn, &reply, err);
 		if (r || reply.op_result != -EAGAIN || is_overdue(vg_name, begin_ms, wait_s))
 			break;
-		(void)nanosleep(&step, NULL);
+		(void)poll(NULL, 0, VG_RETRY_MS);
 	}
 	if (!r && reply.op_result)
 		r = vg_result(vg_name, reply.op_result, err);

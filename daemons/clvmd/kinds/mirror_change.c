@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* mirror_change.c - suspends and resumes a mirror or a plain LV in a change (lv_kind.h). */
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -219,7 +219,6 @@ static bool has_dropped_leg(void)
  */
 static void log_note(struct work *w)
 {
-	static const struct timespec step = { .tv_nsec = 50 * 1000000 };
 	struct cm_errmsg ignored;
 	struct cmq_status s;
 	int r;
@@ -228,7 +227,7 @@ static void log_note(struct work *w)
 		return;
 	r = cmq_status(change.before.log_uuid, &s, &ignored);
 	for (uint32_t i = 0; !r && may_write_log(&s) && i < LOG_IO_WAIT_STEPS; i++) {
-		(void)nanosleep(&step, NULL);
+		(void)poll(NULL, 0, 50);
 		r = cmq_status(change.before.log_uuid, &s, &ignored);
 	}
 	if (was_parked() ? !w->mir->has_log :
@@ -257,7 +256,7 @@ static int undo(struct transaction *t, struct cm_errmsg *err)
 	}
 	if (change.was_plain) {
 		while (dmdev_resume(t->device.uuid, &t->cookie, &ignored))
-			(void)nanosleep(&(struct timespec){ .tv_sec = 1 }, NULL);
+			(void)poll(NULL, 0, 1000);
 		note_over(w);
 		return 0;
 	}
@@ -273,14 +272,13 @@ static int undo(struct transaction *t, struct cm_errmsg *err)
 /* A suspend waits until the node has left the log, but the end of a pin does not. */
 static void leave_wait(void)
 {
-	static const struct timespec step = { .tv_nsec = 50 * 1000000 };
 	uint64_t end_ms = cm_clock_ms() + LEAVE_WAIT_MS;
 	struct cm_errmsg ignored;
 	struct cmq_status s;
 
 	while (cm_clock_ms() < end_ms && !cmq_status(change.before.log_uuid, &s, &ignored) &&
 	       may_write_log(&s))
-		(void)nanosleep(&step, NULL);
+		(void)poll(NULL, 0, 50);
 }
 
 /* The last node to leave exports the log, so no pin of an unfinished reload may stay. */

@@ -9,10 +9,10 @@
  */
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "daemons/clvmd/kinds/commit_legs.h"
 #include "daemons/clvmd/kinds/commit_log.h"
@@ -217,7 +217,6 @@ static bool is_accounted(const struct cmq_status *s)
  */
 static int check_members(const struct work *w, struct cmq_status *s, struct cm_errmsg *err)
 {
-	static const struct timespec second = { .tv_sec = 1 };
 	const char *uuid = commit.live.log_uuid;
 	/* A new leg must get every node's writes, and a failed leg holds none up. */
 	bool can_wait = w->change.has_new_legs && commit.legs.has_states &&
@@ -226,7 +225,7 @@ static int check_members(const struct work *w, struct cmq_status *s, struct cm_e
 	int r = cmq_status(uuid, s, err);
 
 	for (uint32_t i = 0; !r && !is_urgent && !is_accounted(s) && i < PROOF_WAIT_S; i++) {
-		(void)nanosleep(&second, NULL);
+		(void)poll(NULL, 0, 1000);
 		r = cmq_status(uuid, s, err);
 	}
 	if (r)

@@ -3,10 +3,10 @@
 #include "daemons/clvmd/transaction/commit_steps.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "daemons/clvmd/metadata/work_vg.h"
 #include "daemons/clvmd/transaction/transaction.h"
@@ -98,14 +98,13 @@ static int strays_remove(struct work *w, struct cm_errmsg *err)
  */
 void commit_retry_wait(const struct work *w, const struct cm_errmsg *err)
 {
-	static const struct timespec second = { .tv_sec = 1 };
 	static struct cm_errmsg last;
 
 	if (strcmp(last.text, err->text))
 		work_say("log %s/%s stays suspended everywhere, trying again: %s", w->vg, w->lv,
 			 err->text);
 	last = *err;
-	(void)nanosleep(&second, NULL);
+	(void)poll(NULL, 0, 1000);
 }
 
 void commit_reread(struct work *w, uint64_t seqno)

@@ -13,6 +13,7 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/sysfs.h"
 #include "base/timed_call.h"
 #include "daemons/clvmd/worker/work.h"
 #include "lib/cluster/nodelist.h"
@@ -61,14 +62,9 @@ static void own_boot_record(const char *boots)
 
 static bool was_silent(const struct mir *mir, uint64_t boot)
 {
-	char path[PATH_MAX], *text;
-	bool is_recent;
+	uint64_t silent_ms = cm_sysfs_number(CM_RUN_DIR "/" SILENT_FORMAT, mir->vg_uuid, boot);
 
-	(void)snprintf(path, sizeof(path), CM_RUN_DIR "/" SILENT_FORMAT, mir->vg_uuid, boot);
-	text = file_text(path);
-	is_recent = text && cm_clock_ms() < strtoull(text, NULL, 10) + REMEMBER_MS;
-	free(text);
-	return is_recent;
+	return silent_ms && cm_clock_ms() < silent_ms + REMEMBER_MS;
 }
 
 static void silence_record(const struct mir *mir, uint64_t boot)

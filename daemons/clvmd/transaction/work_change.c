@@ -16,9 +16,9 @@
  * what they say is done as after "resume".
  */
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/clock.h"
 #include "daemons/clvmd/metadata/timed_flush.h"
@@ -242,7 +242,6 @@ static int finish(const struct work *w, struct cm_errmsg *err)
  */
 static int resume_new(struct work *w, bool is_synced, uint64_t seqno, struct cm_errmsg *err)
 {
-	static const struct timespec second = { .tv_sec = 1 };
 	struct cm_errmsg state, last = { .text = "" };
 	uint64_t until_ms = is_synced ? cm_clock_ms() + SYNC_FOR_MS : 0;
 
@@ -259,7 +258,7 @@ static int resume_new(struct work *w, bool is_synced, uint64_t seqno, struct cm_
 			work_say("log %s/%s stays suspended here, trying again: %s", w->vg, w->lv,
 				 err->text);
 		last = *err;
-		(void)nanosleep(&second, NULL);
+		(void)poll(NULL, 0, 1000);
 	}
 	return finish(w, err);
 }

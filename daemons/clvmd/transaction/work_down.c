@@ -2,9 +2,9 @@
 /* work_down.c - deactivate: prepare finds out whether it may, go removes; the LV lock goes last
  * (hazard L16). */
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/args.h"
@@ -48,7 +48,6 @@ static int check_members(struct work *w, struct cm_errmsg *err)
 
 static int wait_closed(struct work *w, struct cm_errmsg *err)
 {
-	static const struct timespec step = { .tv_nsec = 100 * 1000000 };
 	struct dmdev_info info;
 
 	for (uint32_t waited_ms = 0;; waited_ms += 100) {
@@ -58,7 +57,7 @@ static int wait_closed(struct work *w, struct cm_errmsg *err)
 			return r;
 		if (waited_ms >= OPEN_WAIT_MS)
 			break;
-		(void)nanosleep(&step, NULL);
+		(void)poll(NULL, 0, 100);
 	}
 	cm_err_set(err, "%s/%s is in use (open count %u): unmount or close it first", w->vg, w->lv,
 		   info.open_count);
@@ -78,11 +77,10 @@ static int quiesce(bool is_on)
  */
 static int quiesce_begin(struct cm_errmsg *err)
 {
-	static const struct timespec second = { .tv_sec = 1 };
 	int r = cmq_quiesce(down.live.log_uuid, true, err);
 
 	for (int i = 0; i < CMIRRORD_WAIT_S && r == -ECONNREFUSED; i++) {
-		(void)nanosleep(&second, NULL);
+		(void)poll(NULL, 0, 1000);
 		r = cmq_quiesce(down.live.log_uuid, true, err);
 	}
 	if (r == -ECONNREFUSED || r == -ETIMEDOUT)

@@ -4,10 +4,10 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
@@ -245,11 +245,10 @@ static void preflight_line(void *ctx, const char *key, const char *value)
 /* Whenever a daemon comes or goes the members need a moment to agree: no reason to refuse. */
 static int preflight_call(const char *request, struct cmq_outsiders *list, struct cm_errmsg *err)
 {
-	static const struct timespec step = { .tv_nsec = 100 * 1000000 };
 	int r = call(request, preflight_line, list, err);
 
 	for (uint32_t i = 0; r == -EAGAIN && i < SETTLE_STEPS; i++) {
-		(void)nanosleep(&step, NULL);
+		(void)poll(NULL, 0, 100);
 		r = call(request, preflight_line, list, err);
 	}
 	return r;
