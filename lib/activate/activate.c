@@ -15,7 +15,7 @@
 #include "lib/activate/sparse_leg.h"
 #include "lib/activate/write_filter.h"
 #include "lib/device/pvdev.h"
-#include "lib/mirror/mir_legs.h"
+#include "lib/mirror/leg_view.h"
 #include "lib/mirror/short_lun.h"
 #include "lib/mirror/vg_policy.h"
 
@@ -129,15 +129,10 @@ int act_mirror_start(struct act *act, struct cm_errmsg *err)
 
 uint32_t act_missing_legs(const struct act *act)
 {
-	struct mir_legs legs;
-	uint32_t missing;
+	struct leg_change lost = {};
 
-	mir_legs_get(act->mir, &legs);
-	missing = act->missing & legs.set.images;
-	for_each_leg(nr, legs.set.logs)
-		if (act->missing & 1u << (act->mir->leg_count + legs.copy[nr]))
-			missing |= leg_bit(nr);
-	return missing;
+	leg_change_of_subs(act->mir, act->missing, &lost);
+	return lost.dropped | lost.dropped_logs;
 }
 
 /* Each holds its leg and the source leg open. */

@@ -101,6 +101,13 @@ int alarm_raise(const char *kind, const char *dm_uuid, const char *vg, const cha
 	return r ? r : 1;
 }
 
+bool alarm_is_raised(const char *kind, const char *dm_uuid)
+{
+	char path[PATH_MAX];
+
+	return path_make(path, kind, dm_uuid) && file_read(path, &(struct alarm){});
+}
+
 bool alarm_clear(const char *kind, const char *dm_uuid)
 {
 	char path[PATH_MAX];

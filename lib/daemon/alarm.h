@@ -44,6 +44,7 @@ struct alarm {
  */
 int alarm_raise(const char *kind, const char *dm_uuid, const char *vg, const char *lv,
 		const char *text, const char *remedy);
+bool alarm_is_raised(const char *kind, const char *dm_uuid);
 /* Returns whether the alarm was raised. */
 bool alarm_clear(const char *kind, const char *dm_uuid);
 /* Call @fn for each alarm of @kind, or of any kind if that is NULL. @fn may clear the alarm. */

@@ -76,7 +76,7 @@ int scrub_ask(const char *text, scrub_reply_fn *fn, void *ctx, struct cm_errmsg 
 		cm_err_set(err, "no node has accepted the request: %s", replies.node->text);
 		return -EIO;
 	}
-	for (uint32_t i = 0; !r && i < replies.count; i++)
+	for (uint32_t i = 0; !r && fn && i < replies.count; i++)
 		fn(ctx, replies.node[i].nodeid, replies.node[i].code ? NULL : replies.node[i].text);
 	return r;
 }
@@ -140,13 +140,6 @@ int scrub_request(const char *dm_uuid, enum scrub_action action, uint64_t source
 	return scrub_exchange(dm_uuid, &record, err);
 }
 
-static void reply_ignore(void *ctx, uint32_t nodeid, const char *text)
-{
-	(void)ctx;
-	(void)nodeid;
-	(void)text;
-}
-
 int scrub_suspects_send(const char *vg, const char *dm_uuid, const char *action,
 			struct cm_errmsg *err)
 {
@@ -155,7 +148,7 @@ int scrub_suspects_send(const char *vg, const char *dm_uuid, const char *action,
 
 	(void)snprintf(request, sizeof(request), "scrub-suspects %.*s/%.68s %s",
 		       (int)strcspn(vg, "/"), vg, dm_uuid, action);
-	r = scrub_ask(request, reply_ignore, NULL, err);
+	r = scrub_ask(request, NULL, NULL, err);
 	if (r)
 		cm_err_wrap(err, "cannot tag the snapshots that may hold damaged data");
 	return r;

@@ -9,7 +9,7 @@
 #include "base/err.h"
 #include "lib/daemon/scrub_store.h"
 
-/* Calls @fn with each node's reply, or NULL for a refusal. Fails if all nodes refuse. */
+/* Calls any @fn with each node's reply, or NULL for a refusal. Fails if all nodes refuse. */
 typedef void scrub_reply_fn(void *ctx, uint32_t nodeid, const char *text);
 int scrub_ask(const char *text, scrub_reply_fn *fn, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/hash.h"
 
@@ -22,11 +23,6 @@ struct finding {
 	uint8_t unread;
 	uint64_t after;			/* a block behind this one is to be preferred */
 };
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
 
 /* The legs that could not be read. */
 static uint8_t legs_read(struct compare *compare, uint64_t off, size_t at, size_t len_bytes,
@@ -99,7 +95,7 @@ static void piece_compare(const struct compare *compare, uint64_t off, size_t at
 			  struct finding *found)
 {
 	for (size_t i = 0; !(found->unread & 1) && i < len_bytes; i += BLOCK_BYTES)
-		block_compare(compare, off + i, at + i, least(BLOCK_BYTES, len_bytes - i), found);
+		block_compare(compare, off + i, at + i, MIN(BLOCK_BYTES, len_bytes - i), found);
 }
 
 /* ---- the first pass ---- */
@@ -144,7 +140,7 @@ static int fails_count(struct compare *compare, uint8_t unread, uint32_t *leg)
 int compare_next(struct compare *compare, uint32_t *leg)
 {
 	uint64_t off = compare->done_bytes;
-	size_t len_bytes = least(COMPARE_CHUNK_BYTES, compare->size_bytes - off), piece_bytes;
+	size_t len_bytes = MIN(COMPARE_CHUNK_BYTES, compare->size_bytes - off), piece_bytes;
 	uint8_t unread;
 	int r = 0;
 
@@ -156,7 +152,7 @@ int compare_next(struct compare *compare, uint32_t *leg)
 	for (size_t at = 0; !r && at < len_bytes; at += piece_bytes) {
 		struct finding found = {.after = UINT64_MAX};
 
-		piece_bytes = least(compare->region_bytes, len_bytes - at);
+		piece_bytes = MIN(compare->region_bytes, len_bytes - at);
 		found.unread = legs_read(compare, off + at, at, piece_bytes, unread);
 		piece_compare(compare, off + at, at, piece_bytes, &found);
 		r = suspect_note(compare, (off + at) / compare->region_bytes, &found);
@@ -173,11 +169,11 @@ int compare_next(struct compare *compare, uint32_t *leg)
 void compare_region(struct compare *compare, struct compare_suspect *suspect)
 {
 	uint64_t off = suspect->region_nr * compare->region_bytes;
-	uint64_t end = least(off + compare->region_bytes, compare->size_bytes);
+	uint64_t end = MIN(off + compare->region_bytes, compare->size_bytes);
 	struct finding found = {.is.region_nr = suspect->region_nr, .after = suspect->off};
 
 	for (size_t len_bytes; off < end && !found.unread; off += len_bytes) {
-		len_bytes = least(COMPARE_CHUNK_BYTES, end - off);
+		len_bytes = MIN(COMPARE_CHUNK_BYTES, end - off);
 		found.unread = legs_read(compare, off, 0, len_bytes, 0xff);
 		piece_compare(compare, off, 0, len_bytes, &found);
 	}
@@ -192,9 +188,9 @@ void compare_region(struct compare *compare, struct compare_suspect *suspect)
 
 void compare_again(struct compare *compare, struct compare_suspect *suspect)
 {
-	uint64_t block_bytes = least(BLOCK_BYTES, compare->region_bytes);
+	uint64_t block_bytes = MIN(BLOCK_BYTES, compare->region_bytes);
 	uint64_t off = suspect->off - suspect->off % block_bytes;
-	size_t len_bytes = least(block_bytes, compare->size_bytes - off);
+	size_t len_bytes = MIN(block_bytes, compare->size_bytes - off);
 
 	CM_ASSERT(suspect->verdict == COMPARE_OPEN);
 	if (legs_read(compare, off, 0, len_bytes, 0xff) ||
@@ -278,11 +274,11 @@ struct compare_sectors compare_count_each(struct compare *compare,
 					  compare_sector_fn *fn, void *ctx)
 {
 	uint64_t off = suspect->region_nr * compare->region_bytes;
-	uint64_t end = least(off + compare->region_bytes, compare->size_bytes);
+	uint64_t end = MIN(off + compare->region_bytes, compare->size_bytes);
 	struct compare_sectors sectors = {0};
 
 	for (; off < end; off += COMPARE_CHUNK_BYTES)
-		chunk_count(compare, off, least(COMPARE_CHUNK_BYTES, end - off), &sectors, fn, ctx);
+		chunk_count(compare, off, MIN(COMPARE_CHUNK_BYTES, end - off), &sectors, fn, ctx);
 	return sectors;
 }
 
@@ -307,13 +303,13 @@ void compare_bad_blocks(struct compare *compare, const struct compare_suspect *s
 			bool (*fn)(void *ctx, const struct compare_bad_block *block), void *ctx)
 {
 	struct compare_bad_block block = {.off = suspect->region_nr * compare->region_bytes};
-	uint64_t end = least(block.off + compare->region_bytes, compare->size_bytes);
+	uint64_t end = MIN(block.off + compare->region_bytes, compare->size_bytes);
 
 	/* The step doubles over good blocks, so that a large region takes few reads. */
 	for (uint64_t step = BLOCK_BYTES; block.off < end;) {
-		block.len_bytes = least(step, end - block.off);
+		block.len_bytes = MIN(step, end - block.off);
 		block.unread = legs_read(compare, block.off, 0, block.len_bytes, 0xff);
-		step = block.unread ? BLOCK_BYTES : least(2 * step, COMPARE_CHUNK_BYTES);
+		step = block.unread ? BLOCK_BYTES : MIN(2 * step, COMPARE_CHUNK_BYTES);
 		if (block.unread && block.len_bytes > BLOCK_BYTES)
 			continue;
 		block.has_copy = legs_agree(compare, 0, block.len_bytes, block.unread);

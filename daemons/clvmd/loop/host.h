@@ -214,7 +214,6 @@ struct host {
 	bool is_repair_delay_set;
 	uint32_t repair_delay_s;	/* 0 = nothing is repaired without being asked */
 	uint32_t no_path_timeout_s;
-	int exit_code;
 	uint64_t stop_by_ms;		/* 0 = no stop was requested */
 	struct clu_view view;
 	bool has_view;

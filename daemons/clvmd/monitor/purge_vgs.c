@@ -118,16 +118,11 @@ static int vg_read(struct purge *purge, const struct model_vg *vg)
 {
 	struct metadata_copies copies = { .vg_name = vg->name, .vg_uuid = vg->uuid };
 	const struct model_pv *pv;
-	char path[PV_PATH_BYTES];
 	bool is_complete;
-	int r = 0;
+	int r = copies_add_all(&copies, vg);
 
-	dm_list_iterate_items(pv, &vg->pvs) {
-		pv_path(pv, path);
+	dm_list_iterate_items(pv, &vg->pvs)
 		pv_add(purge, pv->uuid);
-		if (!r && *pv->uuid && !pv->sum.is_hung)
-			r = metadata_copies_add(&copies, pv->uuid, path);
-	}
 	(void)metadata_copies_read(&copies);
 	is_complete = text_add(purge, &copies) && !vg->is_in_doubt;
 	standing_set(purge, vg->uuid, is_complete ? VG_COMPLETE : VG_INCOMPLETE);

@@ -64,11 +64,12 @@ static int wait_closed(struct work *w, struct cm_errmsg *err)
 	return -EBUSY;
 }
 
-static int quiesce(bool is_on)
+static void quiesce_end(void)
 {
 	struct cm_errmsg ignored;
 
-	return down.live.is_ours ? cmq_quiesce(down.live.log_uuid, is_on, &ignored) : 0;
+	if (down.live.is_ours && cmq_quiesce(down.live.log_uuid, false, &ignored))
+		work_say("log cmirrord does not answer");
 }
 
 /*
@@ -135,8 +136,8 @@ static int down_check(struct work *w, struct cm_errmsg *err)
 	if (r)
 		return r;
 	r = wait_closed(w, err);
-	if (r && quiesce(false))
-		work_say("log cmirrord does not answer");
+	if (r)
+		quiesce_end();
 	return r;
 }
 
@@ -253,8 +254,7 @@ static int down_go(struct work *w, struct cm_errmsg *err)
 		r = leftover_legs_remove(w->vg, w->lv, w->dm_uuid, REMOVE_RETRY_MS, err);
 	if (r) {
 		stays_active(&former);
-		if (quiesce(false))
-			work_say("log cmirrord does not answer");
+		quiesce_end();
 		return r;
 	}
 	if (!down.has_record || down.record.phase == RECORD_DOWN)
@@ -303,8 +303,7 @@ static int down_undo(struct work *w, struct cm_errmsg *err)
 {
 	(void)w;
 	(void)err;
-	if (quiesce(false))
-		work_say("log cmirrord does not answer");
+	quiesce_end();
 	return 0;
 }
 

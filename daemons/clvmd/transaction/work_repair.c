@@ -71,13 +71,6 @@ static int repair_by_policy(const struct work *w, struct cm_errmsg *err)
 	return r;
 }
 
-static void reply_ignore(void *ctx, const char *key, const char *value)
-{
-	(void)ctx;
-	(void)key;
-	(void)value;
-}
-
 int work_empty_change(const struct work *w, struct cm_errmsg *err)
 {
 	char request[CTL_REQ_MAX] = "change empty=1";
@@ -86,7 +79,7 @@ int work_empty_change(const struct work *w, struct cm_errmsg *err)
 	if (!r)
 		r = ctl_req_add(request, sizeof(request), "lv", w->lv);
 	CM_ASSERT(!r);
-	return ctl_client_call(CLVMD_SOCKET, request, REPAIR_TIMEOUT_S, reply_ignore, NULL, err);
+	return ctl_client_call(CLVMD_SOCKET, request, REPAIR_TIMEOUT_S, NULL, NULL, err);
 }
 
 static int tables_catch_up(struct work *w, struct cm_errmsg *err)

@@ -27,7 +27,6 @@
 #include "lib/daemon/scrub_cluster.h"
 #include "lib/daemon/witness.h"
 #include "lib/mirror/vote.h"
-#include "lib/store/bdev.h"
 
 #define BLOCK_SECT	8u	/* a disk remaps whole physical sectors only */
 #define BLOCK_BYTES	4096u
@@ -50,13 +49,9 @@ static int leg_io(struct mir_dev dev, struct target_range range, void *buf, bool
 {
 	off_t offset = (off_t)(range.start_sect * 512);
 	size_t bytes = range.len_sect * 512;
-	struct cm_errmsg ignored;
-	char number[32];
 	ssize_t done;
-	int fd, r;
+	int fd, r = leg_io_open(dev, is_write ? O_WRONLY | O_DSYNC : O_RDONLY, &fd);
 
-	(void)snprintf(number, sizeof(number), "%u:%u", dev.major, dev.minor);
-	r = bdev_open(number, O_DIRECT | (is_write ? O_WRONLY | O_DSYNC : O_RDONLY), &fd, &ignored);
 	if (r)
 		return r;
 	done = is_write ? pwrite(fd, buf, bytes, offset) : pread(fd, buf, bytes, offset);

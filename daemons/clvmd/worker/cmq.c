@@ -212,19 +212,6 @@ int cmq_look_receive(int fd, const struct cmq_watch *watch, struct cmq_status *n
 
 /* ---- orders ---- */
 
-static int add_number(char *buf, size_t size, const char *key, const char *fmt, uint64_t value)
-{
-	size_t len = strlen(buf);
-	int n = snprintf(buf + len, size - len, " %s=", key);
-
-	if (n < 0 || (size_t)n >= size - len)
-		return -ENOSPC;
-	len += (size_t)n;
-	n = !strcmp(fmt, "x") ? snprintf(buf + len, size - len, "%016" PRIx64, value) :
-				snprintf(buf + len, size - len, "%" PRIu64, value);
-	return n < 0 || (size_t)n >= size - len ? -ENOSPC : 0;
-}
-
 /* What is on the log is lost or was never there; nothing but a new log helps. */
 static bool needs_new_log(int r)
 {
@@ -276,17 +263,11 @@ int cmq_preflight(const struct mir *mir, const struct mir_devs *devs,
 	(void)snprintf(dev, sizeof(dev), "%u:%u", live.log.major, live.log.minor);
 	if (!r && mir->has_log)
 		r = ctl_req_add(request, sizeof(request), "logdev", dev);
-	if (!r)
-		r = add_number(request, sizeof(request), "len_sect", "u", mir->len_sect);
-	if (!r)
-		r = add_number(request, sizeof(request), "region_size_sect", "u",
-			       mir->region_size_sect);
-	if (!r)
-		r = add_number(request, sizeof(request), "gen", "u", live.gen);
-	if (!r)
-		r = add_number(request, sizeof(request), "legs", "x", mir_legs_hash(mir));
 	if (r)
 		return r;
+	(void)snprintf(request + strlen(request), sizeof(request) - strlen(request),
+		       " len_sect=%" PRIu64 " region_size_sect=%u gen=%u legs=%016" PRIx64,
+		       mir->len_sect, mir->region_size_sect, live.gen, live.legs_hash);
 	r = preflight_call(request, outsiders, &why);
 	if (needs_new_log(r))
 		cm_err_set(err, "%.300s: a wrong or damaged device? If it is the right one: "

@@ -16,7 +16,7 @@ struct page {
 	uint8_t bytes[DISK_PAGE_BYTES];
 } __attribute__((aligned(DISK_PAGE_BYTES)));
 
-static int device_open(struct mir_dev dev, int flags, int *fd)
+int leg_io_open(struct mir_dev dev, int flags, int *fd)
 {
 	struct cm_errmsg ignored;
 	char number[32];
@@ -35,7 +35,7 @@ int leg_io_read(struct mir_dev dev)
 {
 	struct dmdev_area area[AREAS_MAX];
 	uint32_t count = dmdev_areas(dev, area, AREAS_MAX);
-	int fd = -1, r = device_open(dev, O_RDONLY, &fd);
+	int fd = -1, r = leg_io_open(dev, O_RDONLY, &fd);
 	struct page page;
 
 	if (r)
@@ -51,7 +51,7 @@ int leg_io_read(struct mir_dev dev)
 
 int leg_io_flush(struct mir_dev dev)
 {
-	int fd = -1, r = device_open(dev, O_RDONLY, &fd);
+	int fd = -1, r = leg_io_open(dev, O_RDONLY, &fd);
 
 	if (r)
 		return r;
@@ -79,7 +79,7 @@ static int log_open(const struct mirror_table *table, struct mir_dev dev, int fl
 	uint32_t region_sect = table->live.region_size_sect;
 	struct cm_errmsg ignored;
 	uint64_t bytes = 0;
-	int r = region_sect ? device_open(dev, flags, fd) : -EINVAL;
+	int r = region_sect ? leg_io_open(dev, flags, fd) : -EINVAL;
 
 	if (r)
 		return r;

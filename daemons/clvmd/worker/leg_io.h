@@ -8,6 +8,8 @@
 
 #include "lib/activate/leg_devices.h"
 
+/* Opens @dev with O_DIRECT and @flags. 0 or a negative errno. */
+int leg_io_open(struct mir_dev dev, int flags, int *fd) CM_MUST_CHECK;
 /* Reads a block of each PV below a sub-LV, or another if that one is bad. 0 or a negative errno. */
 int leg_io_read(struct mir_dev dev) CM_MUST_CHECK;
 /* Flushes its write cache. 0 or a negative errno. */

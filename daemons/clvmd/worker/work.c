@@ -377,52 +377,42 @@ static int managed_from_text(const char *text, const char *vg_name, const char *
 	return mir_from_text(text, vg_name, lv_name, out, err);
 }
 
-static int mir_read(struct work *w, enum metadata_source source, mir_parse *parse,
-		    struct cm_errmsg *err)
-{
-	char *text;
-	int r = metadata_read(w->vg, source, &text, err);
-
-	if (r)
-		return r;
-	r = text_take(w, text, parse, err);
-	free(text);
-	return r;
-}
-
-/* Only the whole text can show that the LV is absent, or has been renamed. */
-static int mir_read_cached(struct work *w, enum metadata_source source, mir_parse *parse,
-			   struct cm_errmsg *err)
+/* With @may_use_cache, an excerpt will do. Only the whole text shows an absent or renamed LV. */
+static int mir_read(struct work *w, enum metadata_source source, bool may_use_cache,
+		    mir_parse *parse, struct cm_errmsg *err)
 {
 	char *text, name[sizeof(w->lv)];
-	int r = metadata_read_lv(w->vg, w->lv, source, &text, err);
+	int r = metadata_read_lv(w->vg, may_use_cache ? w->lv : NULL, source, &text, err);
 
 	if (r)
 		return r;
 	memcpy(name, w->lv, sizeof(name));
 	r = text_take(w, text, parse, err);
 	free(text);
-	return r || strcmp(name, w->lv) ? mir_read(w, source, parse, err) : 0;
+	if (may_use_cache && (r || strcmp(name, w->lv)))
+		return mir_read(w, source, false, parse, err);
+	return r;
 }
 
 int work_read_mir(struct work *w, struct cm_errmsg *err)
 {
-	return mir_read(w, METADATA_PROGRAM, managed_from_text, err);
+	return mir_read(w, METADATA_PROGRAM, false, managed_from_text, err);
 }
 
 int work_read_mir_cached(struct work *w, struct cm_errmsg *err)
 {
-	return mir_read_cached(w, METADATA_PROGRAM, managed_from_text, err);
+	return mir_read(w, METADATA_PROGRAM, true, managed_from_text, err);
 }
 
 int work_read_any_cached(struct work *w, struct cm_errmsg *err)
 {
-	return mir_read_cached(w, METADATA_LIBRARY, mir_any_from_text, err);
+	return mir_read(w, METADATA_LIBRARY, true, mir_any_from_text, err);
 }
 
 int work_read_any(struct work *w, bool has_lock, struct cm_errmsg *err)
 {
-	return mir_read(w, has_lock ? METADATA_NO_LOCK : METADATA_LIBRARY, mir_any_from_text, err);
+	return mir_read(w, has_lock ? METADATA_NO_LOCK : METADATA_LIBRARY, false,
+			mir_any_from_text, err);
 }
 
 int work_read_disks(struct work *w, uint64_t seqno, struct cm_errmsg *err)

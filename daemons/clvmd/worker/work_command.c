@@ -48,19 +48,6 @@ static int lv_use(struct work *w, struct cm_errmsg *err)
 
 const struct work_ops work_lv_use_ops = { .verb = "lv-use", .prepare = lv_use };
 
-/* Unbuffered, because poll() has to see the next line. */
-static bool order_read(char line[WORK_ORDER_BYTES])
-{
-	for (size_t len = 0; len < WORK_ORDER_BYTES && read(STDIN_FILENO, line + len, 1) == 1;
-	     len++) {
-		if (line[len] == '\n') {
-			line[len] = '\0';
-			return true;
-		}
-	}
-	return false;
-}
-
 /* A command that has lost some of its words must not run, so "run" gives their length. */
 static char **words_read(void)
 {
@@ -71,7 +58,7 @@ static char **words_read(void)
 
 	for (ssize_t got = 0; got >= 0; got = command_line_decode(line, "words", bytes + len)) {
 		len += (size_t)got;
-		if (len > COMMAND_WORDS_BYTES || !order_read(line))
+		if (len > COMMAND_WORDS_BYTES || !work_line_read(line, sizeof(line)))
 			return NULL;
 	}
 	if (strncmp(line, "run ", 4) != 0 || strtoul(line + 4, NULL, 10) != len)
@@ -84,7 +71,7 @@ static char **words_read(void)
 static void order_follow(struct pollfd *orders, pid_t pid, int *input_fd)
 {
 	char line[WORK_ORDER_BYTES], data[COMMAND_OUTPUT_DATA];
-	bool has_line = order_read(line);
+	bool has_line = work_line_read(line, sizeof(line));
 	ssize_t len = has_line ? command_line_decode(line, "input", data) : 0;
 
 	if (!has_line)
