@@ -261,18 +261,6 @@ int vg_survey_from_tree(const struct dm_config_tree *tree, const char *vg_name,
 	return 0;
 }
 
-int vg_survey_from_text(const char *text, const char *vg_name, struct vg_survey *survey,
-			struct cm_errmsg *err)
-{
-	CONFIG_AUTO *tree = metadata_parse(text);
-
-	if (!tree) {
-		cm_err_set(err, "cannot parse the metadata of volume group %s", vg_name);
-		return -EBADMSG;
-	}
-	return vg_survey_from_tree(tree, vg_name, survey, err);
-}
-
 void vg_survey_free(struct vg_survey *survey)
 {
 	if (survey->mem)

@@ -55,8 +55,6 @@ struct vg_survey {
 /* 0, -ENOENT, -EBADMSG or -ENOMEM. The result does not refer to its source. */
 int vg_survey_from_tree(const struct dm_config_tree *tree, const char *vg_name,
 			struct vg_survey *survey, struct cm_errmsg *err) CM_MUST_CHECK;
-int vg_survey_from_text(const char *text, const char *vg_name, struct vg_survey *survey,
-			struct cm_errmsg *err) CM_MUST_CHECK;
 /* Also takes a survey that is zero. */
 void vg_survey_free(struct vg_survey *survey);
 

@@ -157,7 +157,7 @@ static struct outcome largest_plan(const struct small_vg *vg, const struct reque
 
 	o.demand.has_one_domain_each = true;
 	o.must_fit = o.may_fit = placement_exists(&online, &o.demand);
-	CM_ASSERT(!vg_survey_from_text(memory.model->text, "v", &survey, &(struct cm_errmsg){}));
+	CM_ASSERT(!vg_survey_from_tree(memory.model->tree, "v", &survey, &(struct cm_errmsg){}));
 	o.is_refused = vg_survey_largest(&survey, (uint32_t)request->legs) <
 		       (uint64_t)request->extents;
 	vg_survey_free(&survey);

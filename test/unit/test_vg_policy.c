@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "lib/metadata/metadata_parse.h"
 #include "lib/mirror/vg_survey.h"
 #include "test/lib/tap.h"
 
@@ -22,9 +23,16 @@
 
 static struct vg_survey survey;
 
+static int text_survey(const char *text, const char *vg_name)
+{
+	CONFIG_AUTO *tree = metadata_parse(text);
+
+	CM_ASSERT(tree);
+	return vg_survey_from_tree(tree, vg_name, &survey, &(struct cm_errmsg){});
+}
+
 static void survey_make(unsigned int mirrors, const char *pvs, const char *lvs)
 {
-	struct cm_errmsg err;
 	char text[4096];
 
 	(void)snprintf(text, sizeof(text), "vg { extent_size=8192 lock_type='dlm' tags=["
@@ -32,7 +40,7 @@ static void survey_make(unsigned int mirrors, const char *pvs, const char *lvs)
 		       "physical_volumes { %s } %s { %s } }", mirrors, pvs,
 		       *lvs ? "logical_volumes" : "other", lvs);
 	vg_survey_free(&survey);
-	CM_ASSERT(!vg_survey_from_text(text, "vg", &survey, &err));
+	CM_ASSERT(!text_survey(text, "vg"));
 }
 
 static uint64_t space(unsigned int mirrors, const char *pvs, const char *lvs)
@@ -121,14 +129,12 @@ static void test_snapshots(void)
 
 int main(void)
 {
-	struct cm_errmsg err;
-
 	test_tags();
 	test_space();
 	test_states();
 	test_snapshots();
 	vg_survey_free(&survey);
-	IS_INT(vg_survey_from_text("vg { seqno=1 }", "other", &survey, &err), -ENOENT, "no VG");
-	IS_INT(vg_survey_from_text("vg { seqno=1 }", "vg", &survey, &err), -EBADMSG, "no PVs");
+	IS_INT(text_survey("vg { seqno=1 }", "other"), -ENOENT, "no VG");
+	IS_INT(text_survey("vg { seqno=1 }", "vg"), -EBADMSG, "no PVs");
 	return tap_done();
 }
