@@ -10,33 +10,6 @@
 
 #define O2CB_PORT 7777U
 
-void layout_refuse(struct layout *layout, const char *fmt, ...)
-{
-	va_list args;
-
-	va_start(args, fmt);
-	text_add(&layout->problems, "%s\n", text_vprintf(fmt, args));
-	va_end(args);
-}
-
-void layout_warn(struct layout *layout, const char *fmt, ...)
-{
-	va_list args;
-
-	va_start(args, fmt);
-	text_add(&layout->warnings, "%s\n", text_vprintf(fmt, args));
-	va_end(args);
-}
-
-void layout_differ(struct layout *layout, const char *fmt, ...)
-{
-	va_list args;
-
-	va_start(args, fmt);
-	text_add(&layout->differences, "%s\n", text_vprintf(fmt, args));
-	va_end(args);
-}
-
 bool layout_vg_is_taken_down(const struct layout *layout)
 {
 	return layout->vg && set_has(layout->vg->tags, VG_TAG_TAKEN_DOWN);

@@ -95,9 +95,9 @@ const char *layout_cluster_conf(const struct layout *layout, struct cm_errmsg *e
 
 /* ---- the parts of layout_make() ---- */
 
-void layout_refuse(struct layout *layout, const char *fmt, ...) CM_PRINTF(2, 3);
-void layout_warn(struct layout *layout, const char *fmt, ...) CM_PRINTF(2, 3);
-void layout_differ(struct layout *layout, const char *fmt, ...) CM_PRINTF(2, 3);
+#define layout_refuse(layout, ...)	text_add_line(&(layout)->problems, __VA_ARGS__)
+#define layout_warn(layout, ...)	text_add_line(&(layout)->warnings, __VA_ARGS__)
+#define layout_differ(layout, ...)	text_add_line(&(layout)->differences, __VA_ARGS__)
 bool layout_node_is_listed(const struct layout_node *node, const struct corosync_node *listed);
 void layout_corosync_derive(struct layout *layout);
 void layout_requirements_check(struct layout *layout);

@@ -216,9 +216,10 @@ static void regions_check(struct layout *layout, const struct array_member *arra
 			count += other->plan->is_heartbeat &&
 				 array[other - layout->lun].first == own->first;
 		if (total > 1 && 2 * count > total && own->basis != ARRAY_UNKNOWN) {
-			(lun->is_new && own->basis == ARRAY_REPORTED ? layout_refuse : layout_warn)(
-				layout, "%u of the %u heartbeat LUNs are on %s, so its failure "
-				"would reset all nodes", count, total, own->name);
+			text_add_line(lun->is_new && own->basis == ARRAY_REPORTED ?
+				      &layout->problems : &layout->warnings,
+				      "%u of the %u heartbeat LUNs are on %s, so its failure "
+				      "would reset all nodes", count, total, own->name);
 			return;
 		}
 	}

@@ -28,6 +28,7 @@ const char *text_printf(const char *fmt, ...) CM_PRINTF(1, 2);
 const char *text_vprintf(const char *fmt, va_list args) CM_PRINTF(1, 0);
 /* Appends to *@text, which may be NULL. */
 void text_add(const char **text, const char *fmt, ...) CM_PRINTF(2, 3);
+#define text_add_line(text, fmt, ...) text_add(text, fmt "\n" __VA_OPT__(,) __VA_ARGS__)
 /* Appends @item, after @separator unless *@text is NULL or empty. */
 void text_join(const char **text, const char *separator, const char *item);
 const char *text_part(const char *text, size_t len);
