@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -129,6 +130,14 @@ int child_start(struct child *child, struct loop *loop, const char *const *args,
 	*child = (struct child){ .loop = loop, .in_fd = in_fd, .out_fd = out_fd, .pid = pid,
 				 .on_line = on_line, .on_end = on_end, .ctx = ctx };
 	return 0;
+}
+
+const char *child_arg(char *arg, size_t size, const char *key, const char *value)
+{
+	int n = snprintf(arg, size, "%s=%s", key, value);
+
+	CM_ASSERT(n > 0 && (size_t)n < size);
+	return arg;
 }
 
 bool child_is_running(const struct child *child)

@@ -36,6 +36,10 @@ int child_start(struct child *child, struct loop *loop, const char *const *args,
 		void (*on_line)(void *ctx, char *line), void (*on_end)(void *ctx),
 		void *ctx) CM_MUST_CHECK;
 
+/* Puts "key=value" in @arg, where it must fit. CHILD_ARG() has its own until its block ends. */
+const char *child_arg(char *arg, size_t size, const char *key, const char *value);
+#define CHILD_ARG(key, value) child_arg((char[512]){}, 512, key, value)
+
 bool child_is_running(const struct child *child);
 
 /* Is @line "done CODE TEXT"? Then *@text points into it. */

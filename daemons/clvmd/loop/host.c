@@ -90,7 +90,7 @@ static void forget_departed(struct host *h)
 		struct mirror *m = &h->mirror[i];
 
 		for (uint32_t n = 0; *m->dm_uuid && n < m->node_count;) {
-			if (host_in_view(h, m->node[n].nodeid))
+			if (clu_view_has(&h->view, m->node[n].nodeid))
 				n++;
 			else
 				m->node[n] = m->node[--m->node_count];
@@ -238,16 +238,6 @@ const struct clu_callbacks host_callbacks = {
 
 /* ---- the loop ---- */
 
-static void on_cluster_fd(void *ctx, int fd, uint32_t events)
-{
-	struct host *h = ctx;
-
-	(void)fd;
-	(void)events;
-	clu_dispatch(h->clu);
-	host_cluster_watch(h);
-}
-
 static void on_cluster_timer(void *ctx, uint64_t now_ms)
 {
 	struct host *h = ctx;
@@ -255,6 +245,11 @@ static void on_cluster_timer(void *ctx, uint64_t now_ms)
 	(void)now_ms;
 	clu_dispatch(h->clu);
 	host_cluster_watch(h);
+}
+
+static void on_cluster_fd(void *ctx, int, uint32_t)
+{
+	on_cluster_timer(ctx, 0);
 }
 
 void host_cluster_watch(struct host *h)

@@ -259,13 +259,14 @@ bool host_stop(struct host *h, uint64_t now_ms);
 /* ---- host_state.c ---- */
 /* Send a message of ours; a failure ends in the log and, for lack of an answer, in a time-out. */
 void host_send(struct host *h, const struct cvw_msg *msg);
+/* Control characters become blanks. */
+void host_text_set(struct cvw_msg *msg, int code, const char *text);
 struct mirror *host_mirror_find(struct host *h, const char *dm_uuid);
 struct mirror *host_mirror_by_name(struct host *h, const char *vg, const char *lv);
 /* Find or make; NULL when the table is full. */
 struct mirror *host_mirror_get(struct host *h, const char *vg, const char *lv, const char *dm_uuid);
 /* For status, in place of the note before. Nothing for a mirror that is not known. */
 void host_mirror_note(struct host *h, const char *dm_uuid, const char *fmt, ...) CM_PRINTF(3, 4);
-bool host_in_view(const struct host *h, uint32_t nodeid);
 bool host_peer_is_refused(const struct host *h, uint32_t nodeid);
 /* Turns the text of WORK_E_ABSENT into a sentence. */
 void host_absent_explain(struct host *h, char text[CVW_TEXT_BYTES]);

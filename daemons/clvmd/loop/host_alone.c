@@ -56,12 +56,11 @@ static bool alone_is_free(const void *alone)
 
 static int worker_start(struct alone *alone)
 {
-	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
-	const char *const args[] = { cvw_verb_name(CVW_DEACTIVATE), vg, lv, uuid, "alone=1", NULL };
+	const char *const args[] = {
+		cvw_verb_name(CVW_DEACTIVATE), CHILD_ARG("vg", alone->vg),
+		CHILD_ARG("lv", alone->lv), CHILD_ARG("dm_uuid", alone->dm_uuid), "alone=1", NULL,
+	};
 
-	(void)snprintf(vg, sizeof(vg), "vg=%s", alone->vg);
-	(void)snprintf(lv, sizeof(lv), "lv=%s", alone->lv);
-	(void)snprintf(uuid, sizeof(uuid), "dm_uuid=%s", alone->dm_uuid);
 	return child_start(&alone->child, alone->host->loop, args, on_line, on_end, alone);
 }
 

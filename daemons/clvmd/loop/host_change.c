@@ -45,15 +45,6 @@ static void failed(struct change *c, int code, const char *text)
 	(void)snprintf(c->text, sizeof(c->text), "%.479s", text);
 }
 
-/* "KEY=VALUE" into @arg, which must hold it. */
-static const char *arg_build(char *arg, size_t size, const char *key, const char *value)
-{
-	int n = snprintf(arg, size, "%s=%s", key, value);
-
-	CM_ASSERT(n > 0 && (size_t)n < size);
-	return arg;
-}
-
 /* Who takes part. */
 static const char *view_build(char *arg, size_t size, const struct op *op)
 {
@@ -81,15 +72,15 @@ static int args_build(const struct change *c, struct commit_args *a, const char 
 	const struct op *op = c->op;
 	const char *const args[] = {
 		c == c->first ? "commit" : WORK_ARG_NEXT,
-		arg_build(a->vg, sizeof(a->vg), "vg", op->vg),
-		arg_build(a->lv, sizeof(a->lv), "lv", op->lv),
-		arg_build(a->uuid, sizeof(a->uuid), "dm_uuid", op->dm_uuid),
-		arg_build(a->provider, sizeof(a->provider), "provider", c->host->provider),
-		arg_build(a->missing, sizeof(a->missing), "missing", c->missing),
-		arg_build(a->limits, sizeof(a->limits), "limits", c->limits),
+		child_arg(a->vg, sizeof(a->vg), "vg", op->vg),
+		child_arg(a->lv, sizeof(a->lv), "lv", op->lv),
+		child_arg(a->uuid, sizeof(a->uuid), "dm_uuid", op->dm_uuid),
+		child_arg(a->provider, sizeof(a->provider), "provider", c->host->provider),
+		child_arg(a->missing, sizeof(a->missing), "missing", c->missing),
+		child_arg(a->limits, sizeof(a->limits), "limits", c->limits),
 		view_build(a->view, sizeof(a->view), op),
-		arg_build(a->request, sizeof(a->request), "change", ""),
-		arg_build(a->older, sizeof(a->older), "older", older_node_name(c->host) ?: ""),
+		child_arg(a->request, sizeof(a->request), "change", ""),
+		child_arg(a->older, sizeof(a->older), "older", older_node_name(c->host) ?: ""),
 	};
 
 	_Static_assert(LV_SET_MAX * (sizeof(args) / sizeof(*args)) < CHILD_ARGS_MAX, "no room");
@@ -214,7 +205,7 @@ static bool is_safe_to_commit(const struct host *h, struct op *op)
 	char text[CVW_TEXT_BYTES];
 
 	for (uint32_t i = 0; i < op->change->freeze_count; i++) {
-		if (!op->change->freezer[i] || host_in_view(h, op->change->freezer[i]))
+		if (!op->change->freezer[i] || clu_view_has(&h->view, op->change->freezer[i]))
 			continue;
 		failed(op->change, -EAGAIN, "the node that froze the file system has left");
 		return false;

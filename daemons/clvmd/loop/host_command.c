@@ -222,12 +222,12 @@ bool command_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 void commands_expire(struct host *h)
 {
 	pool_for_each(struct command_job, job, &h->commands.jobs)
-		if (child_is_running(&job->child) && !host_in_view(h, job->id >> 32))
+		if (child_is_running(&job->child) && !clu_view_has(&h->view, job->id >> 32))
 			child_forget(&job->child);
 	pool_for_each(struct command_session, session, &h->commands.sessions) {
 		if (!session->id)
 			continue;
-		if (!session->has_ended && !host_in_view(h, session->nodeid))
+		if (!session->has_ended && !clu_view_has(&h->view, session->nodeid))
 			reply_keep(session, &(struct cvw_msg){ .code = -EHOSTDOWN });
 		if (loop_now_ms(h->loop) - session->polled_ms > ABANDONED_MS) {
 			order_send(h, session, "interrupt");

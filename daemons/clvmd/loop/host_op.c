@@ -63,8 +63,8 @@ static bool op_is_free(const void *op)
 
 int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 {
-	char vg[CVW_NAME_BYTES + 4], lv[CVW_NAME_BYTES + 4];
-	const char *const args[] = { "resolve", vg, lv, NULL };
+	const char *args[] = { "resolve", CHILD_ARG("vg", ask->vg), CHILD_ARG("lv", ask->lv),
+			       NULL };
 	struct op *op = pool_take(&h->ops, sizeof(*op), op_is_free);
 	int r;
 
@@ -97,8 +97,6 @@ int op_start(struct host *h, const struct op_ask *ask, struct cm_errmsg *err)
 		op_lock(h, op);
 		return 0;
 	}
-	(void)snprintf(vg, sizeof(vg), "vg=%s", ask->vg);
-	(void)snprintf(lv, sizeof(lv), "lv=%s", ask->lv);
 	r = child_start(&op->resolve, h->loop, args, on_resolve_line, on_resolve_end, op);
 	if (r) {
 		op->change = NULL;
@@ -360,7 +358,7 @@ void op_view(struct host *h)
 
 			bool is_suspended = op->change && node->state == NODE_DONE;
 
-			if (node->state == NODE_OVER || host_in_view(h, node->nodeid) ||
+			if (node->state == NODE_OVER || clu_view_has(&h->view, node->nodeid) ||
 			    (node->state == NODE_DONE && !is_suspended))
 				continue;
 			/* It finds out by itself what became of the change. */

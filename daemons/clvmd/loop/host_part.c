@@ -24,12 +24,9 @@ static struct part *part_find(struct host *h, uint64_t op)
 
 static void answer(struct host *h, uint64_t op, uint8_t type, int code, const char *text)
 {
-	struct cvw_msg msg = { .type = type, .op = op, .code = code > 0 ? -EIO : code };
+	struct cvw_msg msg = { .type = type, .op = op };
 
-	(void)snprintf(msg.text, sizeof(msg.text), "%.479s", text);
-	for (char *c = msg.text; *c; c++)
-		if ((unsigned char)*c < ' ' || *c == 127)
-			*c = ' ';
+	host_text_set(&msg, code > 0 ? -EIO : code, text);
 	host_send(h, &msg);
 }
 
@@ -96,27 +93,21 @@ static const char *verb_arg(const struct cvw_msg *msg, const struct op *own)
 
 static int worker_start(struct host *h, struct part *part, const struct cvw_msg *msg)
 {
-	char vg[CVW_NAME_BYTES + 8], lv[CVW_NAME_BYTES + 8], uuid[CVW_DM_UUID_BYTES + 16];
-	char view[HOST_NODES_MAX * 12 + 8] = "view=", provider[64], access[16], own_arg[24];
+	char view[HOST_NODES_MAX * 12 + 8] = "view=", kind[CVW_KIND_BYTES + 8] = "kind=";
 	const struct op *own = op_find(h, msg->op);
-	char force[HOST_PV_BYTES + 8], kind[CVW_KIND_BYTES + 8] = "kind=";
 	char action[CVW_ACTION_BYTES + 8] = "action=";
 	const char *args[CHILD_ARGS_MAX] = {
-		verb_arg(msg, own), vg, lv, uuid, view, provider, access, own_arg, force,
-		mode_arg(msg), kind, action,
+		verb_arg(msg, own), CHILD_ARG("vg", msg->vg), CHILD_ARG("lv", msg->lv),
+		CHILD_ARG("dm_uuid", msg->dm_uuid), view, CHILD_ARG("provider", h->provider),
+		CHILD_ARG("access", own && own->access ? own->access : ""),
+		CHILD_ARG("own", own && own->own ? own->own : ""),
+		CHILD_ARG("force", own ? own->force : ""), mode_arg(msg), kind, action,
 		msg->flags & CVW_F_AUTO ? "auto=1" : "auto=0",
 		msg->flags & CVW_F_ALL ? "all=1" : "all=0",
 		msg->flags & CVW_F_SYNC ? "sync=1" : "sync=0", NULL,
 	};
 
 	(void)sscanf(msg->text, "%31s %447[^\n]", kind + strlen(kind), action + strlen(action));
-	(void)snprintf(access, sizeof(access), "access=%s", own && own->access ? own->access : "");
-	(void)snprintf(own_arg, sizeof(own_arg), "own=%s", own && own->own ? own->own : "");
-	(void)snprintf(force, sizeof(force), "force=%s", own ? own->force : "");
-	(void)snprintf(vg, sizeof(vg), "vg=%s", msg->vg);
-	(void)snprintf(lv, sizeof(lv), "lv=%s", msg->lv);
-	(void)snprintf(uuid, sizeof(uuid), "dm_uuid=%s", msg->dm_uuid);
-	(void)snprintf(provider, sizeof(provider), "provider=%s", h->provider);
 	for (uint32_t i = 0; i < h->view.member_count && i < HOST_NODES_MAX; i++)
 		host_view_arg_add(view, sizeof(view), h->view.member[i]);
 	return child_start(&part->child, h->loop, args, on_line, on_end, part);
@@ -258,7 +249,7 @@ static void part_end(struct part *part)
 void part_view(struct host *h)
 {
 	pool_for_each(struct part, part, &h->parts) {
-		if (part->state == PART_FREE || host_in_view(h, part->leader))
+		if (part->state == PART_FREE || clu_view_has(&h->view, part->leader))
 			continue;
 		part->is_left = true;
 		if (part->verb == CVW_CHANGE)
@@ -341,7 +332,7 @@ static void on_end(void *ctx)
 	 * and take away what it had begun. */
 	if (is_suspended || (part->state != PART_ENDING && part->state != PART_DONE))
 		host_scan(h);
-	if (is_suspended && !part->is_undo_asked && host_in_view(h, part->leader))
+	if (is_suspended && !part->is_undo_asked && clu_view_has(&h->view, part->leader))
 		return;		/* is_orphan(): the leader has a question yet */
 	if (part->is_undo_asked && part->state != PART_ENDING)
 		answer(h, part->op, CVW_UNDONE, -EIO, "the worker died");

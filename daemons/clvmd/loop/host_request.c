@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,15 +12,6 @@
 #define SENT_MAX	COMMAND_QUEUE_RUNNING	/* of one verb, by this node */
 #define RESENDS_MAX	20U	/* one in each tick */
 #define HUNG_MAX	8U	/* workers of one verb; then it is refused */
-
-static void text_set(struct cvw_msg *msg, int code, const char *text)
-{
-	msg->code = code;
-	(void)snprintf(msg->text, sizeof(msg->text), "%s", text);
-	for (char *c = msg->text; *c; c++)
-		if (iscntrl((unsigned char)*c))
-			*c = ' ';
-}
 
 /* A request takes the first row that matches it. The comments give its words and its worker. */
 static const struct request_kind {
@@ -86,7 +76,7 @@ static void on_line(void *ctx, char *line)
 	if (!strncmp(line, "log ", 4))
 		lg_info("%s", line + 4);
 	else if (child_line_is_done(line, &code, &text))
-		text_set(&job->reply, code, text);
+		host_text_set(&job->reply, code, text);
 }
 
 static void on_end(void *ctx)
@@ -130,7 +120,7 @@ static int job_start(struct host *h, const struct cvw_msg *msg)
 	memcpy(job->verb, verb, sizeof(verb));
 	job->late_ms = loop_now_ms(h->loop) + request_limit_ms(msg->text);
 	job->reply = (struct cvw_msg){ .type = CVW_REPLY, .op = msg->op };
-	text_set(&job->reply, -EIO, "the worker died");
+	host_text_set(&job->reply, -EIO, "the worker died");
 	return child_start(&job->child, h->loop, args, on_line, on_end, job);
 }
 
@@ -215,7 +205,7 @@ void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 		.conn = conn, .msg = { .type = CVW_REQUEST, .op = request_id_next(h) },
 	};
 	request->serial = h->requests.last_number;
-	text_set(&request->msg, 0, text ? text : "");
+	host_text_set(&request->msg, 0, text ? text : "");
 	(void)sscanf(request->msg.text, "%31s", request->verb);
 	queue_advance(h);
 }
@@ -237,8 +227,8 @@ void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 		int r = job_start(h, msg);
 
 		if (r) {
-			text_set(&refusal, r, r == -EBUSY ? "earlier requests still hang" :
-							    cm_strerror(r));
+			host_text_set(&refusal, r, r == -EBUSY ? "earlier requests still hang" :
+								 cm_strerror(r));
 			host_send(h, &refusal);
 		}
 		return;
@@ -255,7 +245,7 @@ void request_message(struct host *h, uint32_t from, const struct cvw_msg *msg)
 static void request_expire(struct host *h, struct request *request, uint64_t now_ms)
 {
 	for (uint32_t i = request->pending_count; i-- > 0;) {
-		if (!host_in_view(h, request->pending[i]))
+		if (!clu_view_has(&h->view, request->pending[i]))
 			node_finish(h, request, i, -EHOSTDOWN, "clvmd has left the membership");
 		else if (host_peer_is_refused(h, request->pending[i]))
 			node_finish(h, request, i, CM_E_CLU_VERSION, h->refused);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* host_state.c - lookups in struct host, and sending. It calls no other part of the host. */
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -18,12 +19,13 @@ void host_send(struct host *h, const struct cvw_msg *msg)
 		lg_err("message %s not sent: %s", cvw_type_name(msg->type), cm_strerror(r));
 }
 
-bool host_in_view(const struct host *h, uint32_t nodeid)
+void host_text_set(struct cvw_msg *msg, int code, const char *text)
 {
-	for (uint32_t i = 0; i < h->view.member_count; i++)
-		if (h->view.member[i] == nodeid)
-			return true;
-	return false;
+	msg->code = code;
+	(void)snprintf(msg->text, sizeof(msg->text), "%s", text);
+	for (char *c = msg->text; *c; c++)
+		if (iscntrl((unsigned char)*c))
+			*c = ' ';
 }
 
 bool host_peer_is_refused(const struct host *h, uint32_t nodeid)
@@ -152,11 +154,8 @@ void host_absent_explain(struct host *h, char text[CVW_TEXT_BYTES])
 int host_worker_start(struct host *h, struct child *child, const char *verb, const struct mirror *m,
 		      void (*on_line)(void *ctx, char *line), void (*on_end)(void *ctx))
 {
-	char vg[CVW_NAME_BYTES + 4], lv[CVW_NAME_BYTES + 4], uuid[CVW_DM_UUID_BYTES + 8];
-	const char *const args[] = { verb, vg, lv, uuid, NULL };
+	const char *const args[] = { verb, CHILD_ARG("vg", m->vg), CHILD_ARG("lv", m->lv),
+				     CHILD_ARG("dm_uuid", m->dm_uuid), NULL };
 
-	(void)snprintf(vg, sizeof(vg), "vg=%s", m->vg);
-	(void)snprintf(lv, sizeof(lv), "lv=%s", m->lv);
-	(void)snprintf(uuid, sizeof(uuid), "dm_uuid=%s", m->dm_uuid);
 	return child_start(child, h->loop, args, on_line, on_end, h);
 }

@@ -140,7 +140,7 @@ void survey_view(struct host *h)
 	struct survey *survey = &h->survey;
 
 	for (struct peer_report *peer = survey->peer; peer < survey->peer + CLU_NODES_MAX; peer++)
-		if (!host_in_view(h, peer->nodeid))
+		if (!clu_view_has(&h->view, peer->nodeid))
 			peer_report_free(peer);
 	survey_outdate(h);
 	clients_answer(h, loop_now_ms(h->loop));

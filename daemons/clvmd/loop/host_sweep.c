@@ -61,12 +61,11 @@ static void on_end(void *ctx)
 
 static void run(struct host *h, struct sweep *sweep)
 {
-	char vg[CVW_NAME_BYTES + 4], lv[CVW_NAME_BYTES + 4], uuid[CVW_DM_UUID_BYTES + 8];
-	const char *const args[] = { "sweep", vg, lv, *sweep->dm_uuid ? uuid : NULL, NULL };
+	const char *const args[] = {
+		"sweep", CHILD_ARG("vg", sweep->vg), CHILD_ARG("lv", sweep->lv),
+		*sweep->dm_uuid ? CHILD_ARG("dm_uuid", sweep->dm_uuid) : NULL, NULL,
+	};
 
-	(void)snprintf(vg, sizeof(vg), "vg=%s", sweep->vg);
-	(void)snprintf(lv, sizeof(lv), "lv=%s", sweep->lv);
-	(void)snprintf(uuid, sizeof(uuid), "dm_uuid=%s", sweep->dm_uuid);
 	h->sweeping = sweep;
 	if (child_start(&h->sweeper, h->loop, args, on_line, on_end, h))
 		on_end(h);
