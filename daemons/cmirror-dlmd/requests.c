@@ -156,10 +156,8 @@ void requests_handle(void *ctx, struct ctl_conn *conn, const struct ctl_req *req
 	else
 		r = change_region(d, conn, req, &err);
 	heartbeat_unlock(&d->hb);
-	if (r) {
-		ctl_error(conn, r, "%s", err.text);
-		ctl_end(conn);
-	}
+	if (r)
+		ctl_reply(conn, r, err.text);
 }
 
 /* A join that fails is undone. */
@@ -191,11 +189,7 @@ void requests_finish(struct dlmd *d)
 				   "region when that I/O completes or fails", region->path);
 			region->should_stop |= !region->has_lockspace;
 		}
-		if (request->error.text[0])
-			ctl_error(request->conn, -EIO, "%s", request->error.text);
-		else
-			ctl_ok(request->conn);
-		ctl_end(request->conn);
+		ctl_reply(request->conn, request->error.text[0] ? -EIO : 0, request->error.text);
 		request->conn = NULL;
 	}
 }

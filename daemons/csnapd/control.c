@@ -7,15 +7,6 @@
 
 #include "base/clock.h"
 
-static void reply(struct ctl_conn *conn, int result, const struct cm_errmsg *err)
-{
-	if (result)
-		ctl_error(conn, result, "%s", err->text);
-	else
-		ctl_ok(conn);
-	ctl_end(conn);
-}
-
 static int not_attached(const char *id, struct cm_errmsg *err)
 {
 	cm_err_set(err, "store %s is not attached", id);
@@ -66,7 +57,7 @@ uint64_t control_run(struct control *control)
 			next_ms = earlier(next_ms, waiter->deadline_ms);
 			continue;
 		}
-		reply(waiter->conn, r, &err);
+		ctl_reply(waiter->conn, r, err.text);
 		*waiter = control->waiter[--control->waiter_count];
 	}
 	return next_ms;
@@ -184,9 +175,9 @@ static int serve_by_id(struct control *control, struct ctl_conn *conn, const str
 		return -EINVAL;
 	attachment = attachment_find(control->attachments, id);
 	if (!strcmp(req->verb, "resize")) {
-		reply(conn, resize(control, attachment, id, err), err);
+		ctl_reply(conn, resize(control, attachment, id, err), err->text);
 	} else if (!strcmp(req->verb, "overflow")) {
-		reply(conn, overflow(attachment, req, err), err);
+		ctl_reply(conn, overflow(attachment, req, err), err->text);
 	} else if (!strcmp(req->verb, "wait")) {
 		waiter_add(control, conn, id, CONTROL_CONNECTED, timeout_s);
 	} else {
@@ -215,5 +206,5 @@ void control_request(void *ctx, struct ctl_conn *conn, const struct ctl_req *req
 		r = -EINVAL;
 	}
 	if (r)
-		reply(conn, r, &err);
+		ctl_reply(conn, r, err.text);
 }

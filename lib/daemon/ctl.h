@@ -83,6 +83,8 @@ void ctl_put(struct ctl_conn *conn, const char *key, const char *fmt, ...)
 /* The empty line between two objects. */
 void ctl_next_object(struct ctl_conn *conn);
 void ctl_end(struct ctl_conn *conn);
+/* A whole reply without lines: "ok" if @result is 0, or else the error @why. */
+void ctl_reply(struct ctl_conn *conn, int result, const char *why);
 /* Has the client hung up while it waited? The request must be ended all the same. */
 bool ctl_is_closed(const struct ctl_conn *conn);
 

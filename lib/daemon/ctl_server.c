@@ -272,8 +272,7 @@ static void request_run(struct ctl_conn *conn)
 	}
 	conn->state = CONN_ANSWERING;
 	if (ctl_req_parse(conn->in, &req, &err)) {
-		ctl_error(conn, -EINVAL, "%s", err.text);
-		ctl_end(conn);
+		ctl_reply(conn, -EINVAL, err.text);
 		return;
 	}
 	conn->server->fn(conn->server->ctx, conn, &req);
@@ -410,4 +409,13 @@ static void out_add(struct ctl_conn *conn, const char *text, size_t len)
 	}
 	memcpy(conn->out + conn->out_len, text, len);
 	conn->out_len += len;
+}
+
+void ctl_reply(struct ctl_conn *conn, int result, const char *why)
+{
+	if (result)
+		ctl_error(conn, result, "%s", why);
+	else
+		ctl_ok(conn);
+	ctl_end(conn);
 }

@@ -14,12 +14,6 @@
 
 #define ANNOUNCE_MS 5000u	/* after its HELLO, a node lists the mirrors that it runs */
 
-static void refuse(struct ctl_conn *conn, int r, const char *text)
-{
-	ctl_error(conn, r, "%s", text);
-	ctl_end(conn);
-}
-
 static int name_get(const struct ctl_req *req, const char *key, const char **value,
 		    struct cm_errmsg *err)
 {
@@ -288,7 +282,7 @@ static void on_change_set(struct host *h, struct ctl_conn *conn, const struct ct
 	if (!r)
 		r = set_start(h, conn, changes, count, &err);
 	if (r)
-		refuse(conn, r, err.text);
+		ctl_reply(conn, r, err.text);
 }
 
 static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *req, uint8_t verb)
@@ -327,7 +321,7 @@ static void on_op(struct host *h, struct ctl_conn *conn, const struct ctl_req *r
 out:
 	if (r) {
 		free(ask.change);
-		refuse(conn, r, err.text);
+		ctl_reply(conn, r, err.text);
 	}
 }
 
@@ -429,14 +423,12 @@ static void on_monitor(struct host *h, struct ctl_conn *conn, const struct ctl_r
 	const struct mirror *m = vg && lv ? host_mirror_by_name(h, vg, lv) : NULL;
 	bool is_on = is_set(req, "on");
 
-	if (!m || !m->is_mine) {
-		refuse(conn, -ENODEV, "no such mirror is active on this node");
-	} else if (record_monitor(m->dm_uuid, is_on)) {
-		refuse(conn, -EIO, "cannot write to " RECORD_DIR);
-	} else {
-		ctl_ok(conn);
-		ctl_end(conn);
-	}
+	if (!m || !m->is_mine)
+		ctl_reply(conn, -ENODEV, "no such mirror is active on this node");
+	else if (record_monitor(m->dm_uuid, is_on))
+		ctl_reply(conn, -EIO, "cannot write to " RECORD_DIR);
+	else
+		ctl_reply(conn, 0, NULL);
 }
 
 void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
@@ -489,6 +481,6 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 			return;
 		}
 	}
-	refuse(conn, -EOPNOTSUPP, "unknown request: activate, deactivate, refresh, initlog, "
-	       "change, change-set, monitor, peers, request, snapshot-mark, status, survey");
+	ctl_reply(conn, -EOPNOTSUPP, "unknown request: activate, deactivate, refresh, initlog, "
+		  "change, change-set, monitor, peers, request, snapshot-mark, status, survey");
 }

@@ -182,9 +182,8 @@ static void queue_advance(struct host *h)
 		if (!request->conn || request->deadline_ms)
 			continue;
 		if (!host_is_quorate(h)) {
-			ctl_error(request->conn, -EAGAIN,
+			ctl_reply(request->conn, -EAGAIN,
 				  "this node has no quorum: start more nodes of the cluster");
-			ctl_end(request->conn);
 			request->conn = NULL;
 		} else if (has_turn(h, request)) {
 			request_send(h, request);
@@ -197,8 +196,7 @@ void request_start(struct host *h, struct ctl_conn *conn, const char *text)
 	struct request *request = pool_take(&h->requests.made, sizeof(*request), request_is_free);
 
 	if (!request) {
-		ctl_error(conn, -ENOMEM, "no memory");
-		ctl_end(conn);
+		ctl_reply(conn, -ENOMEM, "no memory");
 		return;
 	}
 	*request = (struct request){
