@@ -28,7 +28,6 @@
 #include "lib/daemon/privs.h"
 #include "lib/device/dmdev.h"
 
-#define COROSYNC_CONF	"/etc/corosync/corosync.conf"
 #define NAME_LEN_MAX	15	/* of a process: prctl(2) */
 
 struct options {

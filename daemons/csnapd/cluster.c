@@ -11,9 +11,9 @@
 #include "daemons/csnapd/link.h"
 #include "lib/daemon/lg.h"
 #include "lib/daemon/memlock.h"
+#include "lib/daemon/paths.h"
 
 #define LOCKSPACE	"csnapd"
-#define COROSYNC_CONF	"/etc/corosync/corosync.conf"
 #define HEAP_BYTES	(1u << 20)
 #define RETRY_MS	1000u
 /* Leaving stops the lockspace on all nodes for a moment, so let a new server get its lock first. */

@@ -41,6 +41,8 @@
 #define CMLVM_PATH		CM_SBIN_DIR "/cmlvm"
 #define CM_CONF_FILE		CM_SYSCONF_DIR "/cmirror/cmirror.conf"
 
+#define COROSYNC_CONF		"/etc/corosync/corosync.conf"
+#define DLM_CONF		"/etc/dlm/dlm.conf"
 #define DLMD_PIDFILE		CM_PID_DIR "/cmirror-dlmd.pid"
 #define DLM_CONTROLD_PIDFILE	"/run/dlm_controld/dlm_controld.pid"
 #define LVMLOCKD_PIDFILE	"/run/lvmlockd.pid"

@@ -15,12 +15,12 @@
 /* A longer text could have more entries than the smallest list of the facts. */
 #define TEXT_MAX_BYTES 1000U
 
-enum { PVS, LVS, HEARTBEAT, STATUS, PEERS, DLM_CONF, TEXT_COUNT };
+enum { PVS, LVS, HEARTBEAT, STATUS, PEERS, FENCING, TEXT_COUNT };
 
 static void texts_take(struct node_facts *facts, char *const *text)
 {
 	REPLY_AUTO heartbeat = {}, status = {}, peers = {};
-	FILE *conf = fmemopen(text[DLM_CONF], strlen(text[DLM_CONF]), "r");
+	FILE *conf = fmemopen(text[FENCING], strlen(text[FENCING]), "r");
 
 	pvs_parse(text[PVS], &facts->pvs);
 	lvs_parse(text[LVS], &facts->lvs);

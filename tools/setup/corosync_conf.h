@@ -3,9 +3,9 @@
 #ifndef CM_SETUP_COROSYNC_CONF_H
 #define CM_SETUP_COROSYNC_CONF_H
 
+#include "lib/daemon/paths.h"
 #include "tools/setup/plan.h"
 
-#define COROSYNC_CONF		"/etc/corosync/corosync.conf"
 #define COROSYNC_NODES_MAX	64U
 
 struct corosync_node {

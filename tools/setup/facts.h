@@ -46,7 +46,6 @@
 
 #define FACTS_FORMAT	2U
 
-#define DLM_CONF	"/etc/dlm/dlm.conf"
 #define LVM_CONF	"/etc/lvm/lvm.conf"
 #define DLMD_DEFAULTS	"/etc/default/cmirror-dlmd"
 #define WATCHDOG_LOAD	"/etc/modules-load.d/cmirror-watchdog.conf"

@@ -139,7 +139,7 @@ static void resource_add(void *ctx, const struct cib_volume *volume)
 
 int files_facts_read(struct node_facts *facts, struct cm_errmsg *)
 {
-	TEXT_AUTO *corosync_conf = file_text(COROSYNC_CONF_FILE);
+	TEXT_AUTO *corosync_conf = file_text(COROSYNC_CONF);
 	struct file_facts *files = &facts->files;
 	/* Only clvmd runs early enough to see what dlm_controld loads. It alone is not patient. */
 	int r = fence_devices_read(!facts->is_patient, &files->fencing);

@@ -231,7 +231,7 @@ static bool record_read(struct loaded *loaded, int64_t started_ns)
 	    loaded->started_ns == started_ns && loaded->count <= FENCE_NODES_MAX)
 		return true;
 	*loaded = (struct loaded){ .started_ns = started_ns };
-	loaded->is_unverified = !stat(DLM_CONF_FILE, &conf) &&
+	loaded->is_unverified = !stat(DLM_CONF, &conf) &&
 				pidfile_predates(DLM_CONTROLD_PIDFILE, conf.st_ctime);
 	return false;
 }
@@ -281,7 +281,7 @@ static void changes_add(bool records, struct fence_devices *devices)
 
 int fence_devices_read(bool records, struct fence_devices *devices)
 {
-	FILE *file = fopen(DLM_CONF_FILE, "re");
+	FILE *file = fopen(DLM_CONF, "re");
 
 	if (!file && errno != ENOENT)
 		return -errno;

@@ -7,8 +7,8 @@
 #include <stdio.h>
 
 #include "base/assert.h"
+#include "lib/daemon/paths.h"
 
-#define DLM_CONF_FILE		"/etc/dlm/dlm.conf"
 #define DLM_CLUSTER_DIR		"/sys/kernel/config/dlm/cluster"
 /* The device of cmirrorctl setup. Its agent is scripts/units/fence, and the real one follows. */
 #define FENCE_DEVICE		"power"
@@ -42,7 +42,7 @@ struct fence_devices {
 void fence_devices_parse(FILE *file, struct fence_devices *devices);
 
 /*
- * Parses DLM_CONF_FILE, and finds the changes. dlm_controld reads a node's devices when it first
+ * Parses DLM_CONF, and finds the changes. dlm_controld reads a node's devices when it first
  * sees that node, and does not reveal them. With @records, their digests are therefore kept in
  * /run. Returns 0 or a negative errno.
  */

@@ -19,6 +19,7 @@
 #include "lib/cluster/membership.h"
 #include "lib/daemon/cib.h"
 #include "lib/daemon/conf.h"
+#include "lib/daemon/paths.h"
 #include "lib/device/array_id.h"
 #include "lib/report/facts/fence_devices.h"
 #include "lib/report/finding_table.h"
@@ -28,8 +29,6 @@
 #define FACT_TEXT_BYTES		768U
 #define FACT_VGS_MAX		256U
 #define FACT_DEVICES_MAX	16384U
-
-#define COROSYNC_CONF_FILE	"/etc/corosync/corosync.conf"
 
 struct fact_name {
 	char text[FACT_NAME_BYTES];

@@ -116,7 +116,7 @@ static const char *stop_word(json_t *answers)
 		return "own-standby";
 	if (absent_nodes_add(answers))
 		return "no-quorum";
-	return access(COROSYNC_CONF_FILE, F_OK) ? "no-cluster" : "stopped";
+	return access(COROSYNC_CONF, F_OK) ? "no-cluster" : "stopped";
 }
 
 /* Without clvmd, this node does not know its id. */

@@ -34,7 +34,7 @@ void check_corosync(struct judge *j)
 	const struct membership *cluster = &j->facts->corosync.cluster;
 
 	if (is_alone(j->facts)) {
-		judge_raise(j, FINDING_NO_CLUSTER, "there is no " COROSYNC_CONF_FILE ": this node "
+		judge_raise(j, FINDING_NO_CLUSTER, "there is no " COROSYNC_CONF ": this node "
 			    "is alone\nfor a cluster, run cmirrorctl setup; see cmirror(7)");
 		return;
 	}

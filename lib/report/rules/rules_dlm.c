@@ -37,7 +37,7 @@ void judge_dlm_ports(struct judge *j)
 static void quorum_ignored_raise(struct judge *j, const char *option)
 {
 	judge_raise_for(j, FINDING_QUORUM_IGNORED, option, "%s is 0: a node without quorum acts as "
-			"if it had quorum\nremove it from " DLM_CONF_FILE "; dlm_tool "
+			"if it had quorum\nremove it from " DLM_CONF "; dlm_tool "
 			"reload_config", option);
 }
 
@@ -105,7 +105,7 @@ static void fencing_off_raise(struct judge *j, const char *option)
 				     "no mirror is activated",
 			files->pacemaker_owns_locks ?
 			"keep it on, or set Pacemaker's stonith-enabled and startup-fencing" :
-			"configure fencing in " DLM_CONF_FILE " on all nodes, see dlm.conf(5)");
+			"configure fencing in " DLM_CONF " on all nodes, see dlm.conf(5)");
 }
 
 static void agent_judge(struct judge *j, const struct fence_agent *agent)
@@ -114,14 +114,14 @@ static void agent_judge(struct judge *j, const struct fence_agent *agent)
 
 	if (!agent->is_found)
 		judge_raise(j, FINDING_FENCING_MISSING, "the fence agent %s is not installed: "
-			    WAITS "\ninstall it, or name another in " DLM_CONF_FILE, agent->path);
+			    WAITS "\ninstall it, or name another in " DLM_CONF, agent->path);
 	else if (agent->lacks_ipmitool)
 		judge_raise(j, FINDING_FENCING_MISSING, "the fence agent %s needs ipmitool: " WAITS
 			    "\ninstall ipmitool", agent->path);
 	else if (!strcmp(name, "true") || !strcmp(name, "fence_dummy"))
 		judge_raise(j, FINDING_FENCING_MISSING, "the fence agent %s stops no node: one "
 			    "that hangs and wakes up again destroys data\nname a real one in "
-			    DLM_CONF_FILE, agent->path);
+			    DLM_CONF, agent->path);
 	else if (!strcmp(name, "dlm_stonith") && !j->facts->kernel.has_pacemaker)
 		judge_raise(j, FINDING_FENCING_MISSING, "fencing is left to Pacemaker, which does "
 			    "not run: " WAITS);
@@ -163,7 +163,7 @@ static void targets_judge(struct judge *j, const struct fence_devices *devices)
 	}
 	if (unconnected.count)
 		judge_raise(j, FINDING_FENCING_MISSING, "no fence device is connected to %s\nadd a "
-			    "line \"connect DEVICE node=ID\" for each to " DLM_CONF_FILE ", not "
+			    "line \"connect DEVICE node=ID\" for each to " DLM_CONF ", not "
 			    "indented, right below its device", unconnected.text);
 	if (unloaded.count)
 		judge_raise(j, FINDING_FENCING_MISSING, "dlm_controld has started without a fence "
@@ -179,13 +179,13 @@ static void devices_judge(struct judge *j, const struct file_facts *files)
 	const struct fence_devices *devices = &files->fencing;
 
 	if (*files->fencing_error) {
-		judge_raise(j, FINDING_FENCING_UNVERIFIED, DLM_CONF_FILE ": %s",
+		judge_raise(j, FINDING_FENCING_UNVERIFIED, DLM_CONF ": %s",
 			    files->fencing_error);
 		return;
 	}
 	if (devices->bad_line)
 		judge_raise(j, FINDING_FENCING_MISSING, "dlm_controld reads no fence device from "
-			    "line %u of " DLM_CONF_FILE " on\ngive each device its connect lines "
+			    "line %u of " DLM_CONF " on\ngive each device its connect lines "
 			    "and then an empty line, or use fence_all alone; see dlm.conf(5)",
 			    devices->bad_line);
 	EACH_OF(agent, devices, agent)
@@ -233,7 +233,7 @@ void check_fencing(struct judge *j)
 		judge_ok(j, "there is no other node to fence");
 		return;
 	}
-	if (!judge_wants(j, SECTION_FILES, DLM_CONF_FILE) ||
+	if (!judge_wants(j, SECTION_FILES, DLM_CONF) ||
 	    !judge_needs(j, SECTION_KERNEL, "/proc"))
 		return;
 	devices_judge(j, &facts->files);
