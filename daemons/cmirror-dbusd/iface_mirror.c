@@ -32,7 +32,7 @@ static void get_percent(const struct item *item, struct values *values)
 
 static void get_in_sync(const struct item *item, struct values *values)
 {
-	value_number(values, scene_is_in_sync(item->mirror));
+	value_number(values, report_is_in_sync(item->mirror));
 }
 
 static void get_left_bytes(const struct item *item, struct values *values)

@@ -210,7 +210,7 @@ const char *scene_job_end(const struct scene *scene, const struct item *job)
 
 	if (scene->state != SCENE_RUNNING)
 		return scene->why.text;
-	if (has_finished(scene->report, job->mirror->uuid) || (m && scene_is_in_sync(m)))
+	if (has_finished(scene->report, job->mirror->uuid) || (m && report_is_in_sync(m)))
 		return "";
 	if (scene->report->life != job->scene->report->life)
 		return "cmirrord was restarted";
@@ -252,11 +252,6 @@ struct scene_path scene_mirror_path(const char *uuid)
 			at += snprintf(at, 4, "_%02x", (unsigned char)*in);
 	}
 	return path;
-}
-
-bool scene_is_in_sync(const struct report_mirror *mirror)
-{
-	return report_is_in_sync(mirror);
 }
 
 const char *scene_state_word(enum scene_state state)

@@ -66,7 +66,6 @@ void scene_put_paths(const struct scene *scene, const struct iface *iface,
 
 /* The same on all nodes and at all times. */
 struct scene_path scene_mirror_path(const char *uuid);
-bool scene_is_in_sync(const struct report_mirror *mirror);
 const char *scene_state_word(enum scene_state state);
 
 #endif

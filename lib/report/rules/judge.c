@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/report/report_int.h"
 #include "lib/report/rules/rules.h"
 
 #define CHECKS_WITHOUT_COROSYNC \
@@ -74,15 +75,7 @@ enum verdict findings_worst(const struct findings *findings)
 /* ---- saying ---- */
 
 /* The words of other programs and other nodes go to a terminal. */
-#define PRINTABLE_SET(member, text) printable_set(member, sizeof(member), text)
-static void printable_set(char *member, size_t bytes, const char *text)
-{
-	size_t len = strnlen(text, bytes - 1);
-
-	for (size_t i = 0; i < len; i++)
-		member[i] = (char)(text[i] < ' ' || text[i] > '~' ? '?' : text[i]);
-	member[len] = '\0';
-}
+#define PRINTABLE_SET(member, text) report_text(member, sizeof(member), text)
 
 static struct finding *finding_add(struct judge *j, enum verdict verdict, const char *text,
 				   const char *advice)
