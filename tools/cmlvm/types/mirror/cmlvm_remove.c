@@ -32,7 +32,7 @@ int mirror_defer_discards(const struct vg_lv *lv, const struct opts *opts)
 	const struct vg_model *model = settings_bool("devices/issue_discards", false) &&
 		!opts_has(opts, "test") ? metadata_model(lv->vg, opts) : NULL;
 	ARGS_AUTO words = {};
-	MIR_AUTO *mir = vg_model_mir(model, vg_lv_top(lv));
+	MIR_AUTO *mir = model ? vg_model_mir(model, vg_lv_top(lv)) : NULL;
 	char *command = mir ? discards_command(mir, model->pvs, true) : NULL;
 
 	if (!command)
