@@ -36,11 +36,17 @@ const char *lvm_said_size(const char *line, struct lvm_size *size)
 
 bool lvm_said_allocation(const char *line, struct lvm_allocation *area)
 {
+	const char *extents = strstr(line, " start PE ");
 	unsigned int start, count;
+	int pv_at = 0;
 
-	if (sscanf(line, "Allocating parallel area %*u on %255s start PE %u length %u", area->path,
-		   &start, &count) != 3)
+	(void)sscanf(line, "Allocating parallel area %u on %n", &area->index, &pv_at);
+	if (!pv_at || !extents || extents <= line + pv_at ||
+	    sscanf(extents, " start PE %u length %u", &start, &count) != 2 || !count)
 		return false;
-	area->end_extent = (uint64_t)start + count;
-	return true;
+	area->start_extent = start;
+	area->extent_count = count;
+	/* The path of a PV may contain spaces. */
+	return snprintf(area->pv, sizeof(area->pv), "%.*s", (int)(extents - line) - pv_at,
+			line + pv_at) < (int)sizeof(area->pv);
 }

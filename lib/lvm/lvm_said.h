@@ -20,8 +20,9 @@ struct lvm_size {
 const char *lvm_said_size(const char *line, struct lvm_size *size);
 
 struct lvm_allocation {
-	char path[256];		/* of the PV */
-	uint64_t end_extent;	/* the first one after the area */
+	unsigned int index;	/* the stripes of the first new leg, of the next, then the log */
+	char pv[256];
+	uint64_t start_extent, extent_count;
 };
 
 /* Read the debug message "Allocating parallel area 0 on /dev/sda start PE 4 length 2.". */

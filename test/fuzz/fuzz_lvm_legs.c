@@ -15,12 +15,10 @@ static void pvs_check(const struct pvs *pvs)
 
 static void allocation_check(const char *text)
 {
-	struct allocation found;
+	struct lvm_allocation area;
 
-	allocator_log_parse(text, &found);
-	for (size_t i = 0; i < found.count; i++)
-		CM_ASSERT(found.area[i].extent_count && !strchr(found.area[i].pv, '\n'));
-	free(found.area);
+	if (lvm_said_allocation(text, &area))
+		CM_ASSERT(area.extent_count && *area.pv);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

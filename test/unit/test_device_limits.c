@@ -64,12 +64,14 @@ static void limits(void)
 
 static void allocation(void)
 {
-	struct lvm_allocation area = { .end_extent = 0 };
+	struct lvm_allocation area = {};
 
 	OK(lvm_said_allocation("Allocating parallel area 1 on /dev/b start PE 4 length 2.", &area),
 	   "an allocation");
-	IS_STR(area.path, "/dev/b", "its PV");
-	IS_U64(area.end_extent, 6, "its end");
+	IS_STR(area.pv, "/dev/b", "its PV");
+	OK(area.index == 1 && area.start_extent == 4 && area.extent_count == 2, "its extents");
+	OK(lvm_said_allocation("Allocating parallel area 0 on /dev/a b start PE 0 length 1.",
+			       &area) && !strcmp(area.pv, "/dev/a b"), "a path with a space");
 	OK(!lvm_said_allocation("Allocating parallel area 1 on /dev/b", &area), "truncated");
 }
 

@@ -228,14 +228,14 @@ static void allocation_check(void *ctx, const char *message)
 	struct lvm_allocation area;
 	struct stat want, have;
 
-	if (seen->refusal || !lvm_said_allocation(message, &area) || stat(area.path, &want))
+	if (seen->refusal || !lvm_said_allocation(message, &area) || stat(area.pv, &want))
 		return;
 	for (const struct vgtext_pv *pv = pvs->pv; pv < pvs->pv + pvs->count; pv++) {
 		if (*pv->path != '/' || stat(pv->path, &have) || have.st_rdev != want.st_rdev)
 			continue;
 		seen->count++;
-		seen->refusal = pv_check(seen->work, pv,
-					 pv->start_sect + area.end_extent * pvs->extent_sect,
+		seen->refusal = pv_check(seen->work, pv, pv->start_sect +
+					 (area.start_extent + area.extent_count) * pvs->extent_sect,
 					 &seen->err);
 	}
 }

@@ -3,50 +3,22 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 
-#define AREA_PREFIX "Allocating parallel area "
+static struct allocation found;
 
-/* "1 on /dev/sdb start PE 0 length 25." */
-static bool area_parse(const char *line, struct allocated_area *area)
+static void area_add(int, const char *message)
 {
-	const char *end = strchrnul(line, '\n'), *start, *length;
-	char *pv;
+	struct lvm_allocation area;
 
-	area->index = (unsigned int)strtoul(line, &pv, 10);
-	if (pv == line || strncmp(pv, " on ", 4) != 0)
-		return false;
-	pv += 4;
-	start = strstr(pv, " start PE ");
-	length = start ? strstr(start, " length ") : NULL;
-	if (!length || length > end || (size_t)(start - pv) >= sizeof(area->pv))
-		return false;
-	(void)snprintf(area->pv, sizeof(area->pv), "%.*s", (int)(start - pv), pv);
-	area->extent_count = strtoull(length + strlen(" length "), NULL, 10);
-	return area->extent_count > 0;
-}
-
-void allocator_log_parse(const char *text, struct allocation *result)
-{
-	size_t room = 0;
-
-	for (const char *at = text; (at = strstr(at, AREA_PREFIX)) != NULL; at++)
-		room++;
-	*result = (struct allocation){ cmlvm_alloc(room, sizeof(*result->area)), 0 };
-	for (const char *at = text; (at = strstr(at, AREA_PREFIX)) != NULL; at++)
-		result->count += area_parse(at + strlen(AREA_PREFIX), &result->area[result->count]);
-}
-
-static FILE *debug_log;
-
-static void debug_log_add(int level, const char *text)
-{
-	(void)level;
-	(void)fprintf(debug_log, "%s\n", text);
+	if (!lvm_said_allocation(message, &area))
+		return;
+	found.area = reallocarray(found.area, found.count + 1, sizeof(area));
+	CM_ASSERT(found.area);
+	found.area[found.count++] = area;
 }
 
 /* The answer is advice: clvmd allocates on the chosen PVs later, under the VG lock. */
@@ -54,24 +26,21 @@ bool allocator_try(const char *vg, const struct args *command, const struct opts
 		   struct allocation *result)
 {
 	ARGS_AUTO words = {};
-	char *log = NULL;
-	size_t size;
 	int code;
 
-	*result = (struct allocation){ NULL, 0 };
-	debug_log = open_memstream(&log, &size);
-	if (!debug_log)
-		return false;
+	found = (struct allocation){};
 	args_add_list(&words, (const char *const *)command->word);
 	args_add_all(&words, "--test", "--yes");
 	settings_emit(opts, "global/activation=0", &words);
 	opts_emit_only(opts, OPTS_BUT_CONFIG, &words);
-	stock_observe(debug_log_add);
+	stock_observe(area_add);
 	code = metadata_run(vg, &words, opts);
 	stock_observe(NULL);
-	if (!fclose(debug_log) && code == STOCK_OK)
-		allocator_log_parse(log, result);
-	free(log);
+	if (code != STOCK_OK) {
+		free(found.area);
+		found = (struct allocation){};
+	}
+	*result = found;
 	return result->count > 0;
 }
 

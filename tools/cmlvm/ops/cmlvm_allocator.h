@@ -2,24 +2,16 @@
 /*
  * cmlvm_allocator.h - ask LVM's allocator where a command would put new extents.
  *
- * The command runs with --test. LVM reports the result only in its debug log (class "allocation"),
- * so this is the one place that reads that log.
+ * The command runs with --test. LVM reports the result only in its debug log (class "allocation").
  */
 #ifndef CMLVM_ALLOCATOR_H
 #define CMLVM_ALLOCATOR_H
 
-#include <stdint.h>
-
+#include "lib/lvm/lvm_said.h"
 #include "tools/cmlvm/cli/cmlvm_opts.h"
 
-struct allocated_area {
-	unsigned int index; /* the stripes of the first new leg, those of the next, then the log */
-	char pv[256];
-	uint64_t extent_count;
-};
-
 struct allocation {
-	struct allocated_area *area; /* in the order of allocation; free() it */
+	struct lvm_allocation *area; /* in the order of allocation; free() it */
 	size_t count;
 };
 
@@ -38,8 +30,5 @@ bool allocator_lacks_room(void);
 
 /* Print why the last try failed and return true, unless the cause is a lack of space. */
 bool allocator_explain(void);
-
-/* Extract the areas from the debug log @text. */
-void allocator_log_parse(const char *text, struct allocation *result);
 
 #endif

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/format/disk.h"
+#include "lib/edit/log_size.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
@@ -250,20 +250,16 @@ int newlegs_named_pvs(const struct vg_lv *lv, const struct opts *opts, struct ar
 uint64_t newlegs_log_extents(uint64_t extent_bytes, uint64_t lv_bytes, uint64_t region_bytes,
 			  struct cm_errmsg *err)
 {
-	uint64_t count = 0, region_count;
-	struct disk_geom geom;
-	int r;
+	uint64_t extent_sect = extent_bytes / 512, log_sect = extent_sect;
 
-	if (!extent_bytes || region_bytes < 1024 || region_bytes / 512 > UINT32_MAX) {
+	if (!extent_sect || region_bytes < 1024 || region_bytes / 512 > UINT32_MAX) {
 		cm_err_set(err, "regions of %llu bytes", (unsigned long long)region_bytes);
 		return 0;
 	}
-	region_count = lv_bytes / region_bytes + !!(lv_bytes % region_bytes);
-	do
-		r = disk_geom_init(&geom, ++count * extent_bytes, region_count,
-				   (uint32_t)(region_bytes / 512), DISK_SLOTS_MAX, err);
-	while (r == CM_E_DISK_SPACE);
-	return r ? 0 : count;
+	if (log_size_grow(lv_bytes / 512, (uint32_t)(region_bytes / 512), extent_sect, &log_sect,
+			  err))
+		return 0;
+	return log_sect / extent_sect;
 }
 
 static int log_size(struct placement *p)

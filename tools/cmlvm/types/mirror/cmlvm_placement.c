@@ -33,7 +33,7 @@ static bool is_in_other_leg_domain(const struct placement *p, const struct place
 }
 
 /* Unless the policy is "anywhere", no domain holds two legs: its loss would fail both. */
-static bool leg_area_take(struct placement *p, const struct allocated_area *area, struct args *leg)
+static bool leg_area_take(struct placement *p, const struct lvm_allocation *area, struct args *leg)
 {
 	struct placement_pv *pv = pv_find(p, area->pv);
 
@@ -83,7 +83,7 @@ static bool conversion_take(struct placement *p, const struct allocation *found)
 	const struct placement_pv *log = NULL;
 
 	for (size_t i = 0; i < found->count; i++) {
-		const struct allocated_area *area = &found->area[i];
+		const struct lvm_allocation *area = &found->area[i];
 		unsigned int leg = area->index / p->stripe_count;
 
 		if ((is_log_first && !i) || leg >= p->leg_count)

@@ -182,12 +182,12 @@ static void cling_tags_set(struct opts *opts, const struct args *tags)
 /* Does a leg enter a domain in which another leg has or gets extents? */
 static bool joins_legs(const struct legs *legs, const struct allocation *found)
 {
-	const struct allocated_area *end = found->area + found->count;
+	const struct lvm_allocation *end = found->area + found->count;
 	unsigned int stripes = 1;
 
-	for (const struct allocated_area *area = found->area; area < end; area++)
+	for (const struct lvm_allocation *area = found->area; area < end; area++)
 		stripes = MAX(stripes, area->index / legs->leg_count + 1);
-	for (const struct allocated_area *area = found->area; area < end; area++) {
+	for (const struct lvm_allocation *area = found->area; area < end; area++) {
 		unsigned int leg = area->index / stripes;
 
 		if (leg_is_beside(legs, leg, area->pv))
@@ -195,7 +195,7 @@ static bool joins_legs(const struct legs *legs, const struct allocation *found)
 		for (unsigned int other = 0; other < legs->leg_count; other++)
 			if (leg_is_beside(legs, other, area->pv))
 				return true;
-		for (const struct allocated_area *other = found->area; other < end; other++)
+		for (const struct lvm_allocation *other = found->area; other < end; other++)
 			if (other->index / stripes != leg &&
 			    domains_are_shared(other->pv, area->pv))
 				return true;
@@ -218,10 +218,8 @@ static enum trial extension_try(const struct extension *e, const struct opts *op
 	args_addf(&command, "--alloc=%s", alloc);
 	opts_emit_only(opts, "size extents stripes stripesize", &command);
 	opts_emit_positional(opts, 0, &command);
-	if (!allocator_try(e->lv->vg, &command, opts, &found)) {
-		free(found.area);
+	if (!allocator_try(e->lv->vg, &command, opts, &found))
 		return NO_EXTENSION;
-	}
 	domains_count_arrays(true);
 	result = joins_legs(&e->legs, &found) ? ARRAY_SHARED : LEGS_APART;
 	domains_count_arrays(false);
