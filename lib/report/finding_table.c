@@ -34,7 +34,8 @@ static const struct {
 	    "start the node; if it is retired, replace it in the plan, or remove it if two others "
 	    "remain, and run cmirrorctl setup"),
 	ROW(NODE_LOST, "node-lost", CRITICAL, FAULT,
-	    "if this lasts, check the fence device, and see journalctl -u dlm; " IF_NODES_ARE_OFF),
+	    "if this lasts, check the fencing with cmirrorctl doctor, and see journalctl -u dlm; "
+	    IF_NODES_ARE_OFF),
 	ROW(NODE_UNKNOWN, "node-unknown", UNKNOWN, FAULT,
 	    "if this lasts, check the cluster network, and run cmirrorctl doctor there"),
 	ROW(NO_QUORUM, "no-quorum", CRITICAL, FAULT,
