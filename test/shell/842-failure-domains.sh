@@ -24,6 +24,15 @@ for activation in -an -asy; do
 	on 1 pvs --noheadings -o pv_tags | sort -u | xargs | has '^ssd$'
 	remove
 done
+echo '== LVM pairs the largest areas, and then has only one PV left'
+areas=(/dev/mapper/{a,b}:0-2 /dev/mapper/{c,d,e}:0-1)
+check_refusal 1 Insufficient lvcreate -m1 -Cy --corelog -l6 -n m vg "${areas[@]}"
+check_refusal 1 Insufficient lvm.plain lvcreate --type mirror -m1 --corelog -l6 -an vg "${areas[@]}"
+create -an --corelog -l6 vg "${areas[@]}"
+on 1 pvs --noheadings -o lv_name,pv_name | awk '/m_mimage/' | sort -u | wc -l | has '^5$'
+on 1 lvs -a --noheadings -o lv_allocation_policy vg | sort -u | xargs | has '^inherit$'
+check_stock vg
+remove
 domain east a b c
 domain west d e
 
