@@ -14,17 +14,9 @@ static struct report_snapshot snapshots[256];
 static uint32_t warning_percent = 90;
 static char found[2048];
 
-void conf_defaults(struct conf *conf)
+struct conf conf_current(void)
 {
-	*conf = (struct conf){ .capacity_warning_percent = warning_percent };
-}
-
-int conf_read(const char *path, struct conf *conf, struct cm_errmsg *err)
-{
-	(void)path;
-	(void)conf;
-	(void)err;
-	return 0;
+	return (struct conf){ .capacity_warning_percent = warning_percent };
 }
 
 json_t *survey_finding(json_t *doc, enum finding_id id, const char *advice, const char *fmt, ...)

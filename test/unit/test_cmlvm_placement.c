@@ -12,7 +12,7 @@
 #include "tools/cmlvm/types/mirror/cmlvm_placement.h"
 
 #define AREA(index, pv, count) \
-	"  Allocating parallel area " #index " on /" #pv " start PE 7 length " #count ".\n"
+	"Allocating parallel area " #index " on /" #pv " start PE 7 length " #count ".\n"
 
 static const char *const *answers; /* NULL: that command fails */
 static char trace[256];
@@ -36,7 +36,8 @@ int scripted_lvm(const char *vg, const struct args *words, const struct opts *op
 		if (**word == '/' && (*word)[1])
 			trace_add(*word);
 	trace_add(" ");
-	debug_log_add(0, answer ?: "");
+	for (const char *line = answer; line && *line; line = strchr(line, '\n') + 1)
+		area_add(0, line);
 	return answer ? STOCK_OK : STOCK_FAILED;
 }
 
