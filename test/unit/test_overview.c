@@ -289,6 +289,13 @@ static void test_volumes(void)
 	shows("mirrors", "[]");
 }
 
+static void outdated_is(const char *want)
+{
+	json_auto_t *got = overview_outdated_vgs(answers), *value = parse(want);
+
+	OK(json_equal(got, value), "the outdated VGs are %s", want);
+}
+
 static void test_provisional(void)
 {
 	cluster(1);
@@ -310,6 +317,23 @@ static void test_provisional(void)
 	verdict("warning log-at-risk", "a mirror runs with a single log");
 	set(0, "mirrors.0", "{'unfinished':true}");
 	verdict("ok", "unless the listing is from before lvcreate added the other");
+
+	cluster(1);
+	EACH_NODE(n) {
+		set(n, "", "{'activation_mode':'degraded'}");
+		set(n, "mirrors.0", "{'without_log':2}");
+	}
+	set(0, "vgs.V", "{'seqno':4, 'is_outdated':true}");
+	set(0, "mirrors.0", "{'vg':null, 'legs':[{'pvs':[]}, {'pvs':[]}]}");
+	verdict("warning log-at-risk", "a node runs a mirror that it has yet to read about");
+	shows("doubts", "['VG vg: clvmd has not read its last change']");
+	outdated_is("{'V':{'name':'vg', 'seqno':4}}");
+	set(1, "vgs.V", "{'is_outdated':true}");
+	outdated_is("{'V':{'name':'vg', 'seqno':4}}");
+	set(0, "vgs.V", "{'seqno':6, 'is_outdated':false}");
+	outdated_is("{'V':{'name':'vg', 'seqno':5}}");
+	set(1, "vgs.V", "{'seqno':6, 'is_outdated':false}");
+	outdated_is("{}");
 
 	cluster(1);
 	set(2, "", "{'creating':{'0':1}}");

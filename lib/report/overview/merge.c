@@ -87,6 +87,20 @@ const struct reported_vg *vg_with_uuid(const struct merge *merge, const char *uu
 	return NULL;
 }
 
+const struct reported_vg *vg_oldest_outdated(const struct merge *merge,
+					     const struct reported_vg *vg)
+{
+	const struct reported_vg *oldest = NULL;
+
+	EACH_REPORTER(node, merge) {
+		const struct reported_vg *seen = report_vg(node->report, vg->uuid);
+
+		if (seen && seen->is_outdated && (!oldest || seen->seqno < oldest->seqno))
+			oldest = seen;
+	}
+	return oldest;
+}
+
 struct view_pv *pv_with_uuid(const struct merge *merge, const char *uuid)
 {
 	return dm_hash_lookup(merge->pv_by_uuid, uuid);
@@ -193,10 +207,13 @@ json_t *overview_outdated_vgs(const json_t *answers)
 	MERGE_AUTO merge;
 
 	merge_begin(&merge, answers, false);
-	EACH_OF(vg, &merge, vg)
-		if ((*vg)->is_outdated)
-			doc_copy(doc_child(outdated, (*vg)->uuid), (*vg)->doc, "name", "seqno",
+	EACH_OF(vg, &merge, vg) {
+		const struct reported_vg *oldest = vg_oldest_outdated(&merge, *vg);
+
+		if (oldest)
+			doc_copy(doc_child(outdated, oldest->uuid), oldest->doc, "name", "seqno",
 				 NULL);
+	}
 	return outdated;
 }
 
@@ -207,7 +224,7 @@ bool overview_is_provisional(const json_t *answers)
 
 	merge_open(&merge, answers, false);
 	EACH_OF(vg, &merge, vg)
-		has_outdated |= (*vg)->is_outdated;
+		has_outdated |= vg_oldest_outdated(&merge, *vg) != NULL;
 	EACH_OF(problem, &merge, ranked) {
 		enum finding_id id = (*problem)->id;
 

@@ -166,6 +166,12 @@ struct view_node *node_with_id(const struct merge *merge, uint64_t id);
 /* Returns the node with the next id, or with NULL the lowest. */
 const struct view_node *node_after(const struct merge *merge, const struct view_node *last);
 const struct reported_vg *vg_with_uuid(const struct merge *merge, const char *uuid);
+/*
+ * The oldest description of @vg that its node knows to be outdated, or NULL. Every node counts,
+ * because it takes the PVs of its running legs and of its findings from its own description.
+ */
+const struct reported_vg *vg_oldest_outdated(const struct merge *merge,
+					     const struct reported_vg *vg);
 struct view_pv *pv_with_uuid(const struct merge *merge, const char *uuid);
 struct volume *volume_named(const struct volumes *volumes, const char *name);
 

@@ -52,7 +52,8 @@ static void sighting_take(struct merge *merge, struct volumes *volumes,
 	doc_set_add(volume->nodes, node->name);
 	volume->active_on |= node->bit;
 	volume->held_on |= lv->live->is_cut_off ? node->bit : 0;
-	if (!volume->running || rank_of(lv) > rank_of(volume->running))
+	/* Of two equals, the one with the newest metadata knows where the legs are. */
+	if (!volume->running || rank_of(lv) + is_newest > rank_of(volume->running))
 		volume->running = lv;
 }
 

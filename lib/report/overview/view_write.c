@@ -225,7 +225,7 @@ json_t *view_write(const struct merge *merge, uint64_t time_s)
 	/* what-if waits until clvmd has read a change. A view cannot, so it has that doubt too. */
 	doubts = doc_set(view, "doubts", merge_doubts(merge));
 	EACH_OF(vg, merge, vg)
-		if ((*vg)->is_outdated)
+		if (vg_oldest_outdated(merge, *vg))
 			doc_append(doubts, json_sprintf(OUTDATED_VG_FORMAT, (*vg)->name));
 	doc_set(view, "load", view_load(merge));
 	doc_set(view, "events", view_events(merge));
