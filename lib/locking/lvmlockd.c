@@ -183,12 +183,21 @@ static bool has_reply_within_second(int fd)
 	return poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, 1000) > 0;
 }
 
-static bool is_recovering(const char *vg_name)
-{
-	char dir[PATH_MAX];
+struct lockspace_dir {
+	char text[PATH_MAX];
+};
 
-	(void)snprintf(dir, sizeof(dir), "/sys/kernel/dlm/lvm_%s", vg_name);
-	return dlm_is_recovering(dir);
+static struct lockspace_dir lockspace_dir(const char *vg_name)
+{
+	struct lockspace_dir dir;
+
+	(void)snprintf(dir.text, sizeof(dir.text), "/sys/kernel/dlm/lvm_%s", vg_name);
+	return dir;
+}
+
+bool lvmlockd_vg_has_lockspace(const char *vg_name)
+{
+	return !access(lockspace_dir(vg_name).text, F_OK);
 }
 
 /* If a node fails meanwhile, the DLM grants nothing until that node is fenced. */
@@ -198,7 +207,7 @@ static int grant_await(int fd, const char *vg_name, struct cm_errmsg *err)
 	uint64_t last_ms = cm_clock_ms() + LVMLOCKD_RECOVERY_S * 1000ull;
 
 	while (!has_reply_within_second(fd)) {
-		if (is_recovering(vg_name))
+		if (dlm_is_recovering(lockspace_dir(vg_name).text))
 			due_ms = last_ms;
 		if (cm_clock_ms() >= due_ms)
 			return protocol_error(err, -ETIMEDOUT);
@@ -342,7 +351,8 @@ static int vg_reply_await(int fd, const char *vg_name, unsigned int wait_s, stru
 
 	while (!has_reply_within_second(fd))
 		if (is_overdue(vg_name, asked_ms, LVMLOCKD_TIMEOUT_S) &&
-		    (is_overdue(vg_name, asked_ms, wait_s) || is_recovering(vg_name)))
+		    (is_overdue(vg_name, asked_ms, wait_s) ||
+		     dlm_is_recovering(lockspace_dir(vg_name).text)))
 			return protocol_error(err, -ETIMEDOUT);
 	return 0;
 }

@@ -89,6 +89,8 @@ int lvmlockd_lv_forget(const struct lvmlockd_lv *lv, struct cm_errmsg *err) CM_M
 int lvmlockd_vg_started(const char *vg_name, bool *is_started, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Starts it, unless it is started, and waits for that. Errors as above. */
 int lvmlockd_vg_start(const struct lvmlockd_lv *vg, struct cm_errmsg *err) CM_MUST_CHECK;
+/* Has the kernel a lockspace for this VG? This needs no answer from lvmlockd, so it never waits. */
+bool lvmlockd_vg_has_lockspace(const char *vg_name);
 
 /* ---- the codec, for tests ---- */
 

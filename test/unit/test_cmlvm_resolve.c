@@ -71,10 +71,31 @@ static void test_sizes(void)
 	IS_U64(log_size_region_within(8192, 4096, 128), 0, "a log of 64 KiB never fits");
 }
 
+static void test_extents(void)
+{
+	static const struct {
+		char *option;
+		uint64_t extents;	/* of 4 MiB */
+	} cases[] = {
+		{ "-L8", 2 }, { "-L8.1m", 3 }, { "-L+1g", 256 }, { "-L-8", 0 }, { "-L8x", 0 },
+		{ "-l7", 7 }, { "-l+7", 7 }, { "-l-7", 0 }, { "-l50%FREE", 0 }, { "-y", 0 },
+	};
+
+	for (size_t i = 0; i < CM_ARRAY_COUNT(cases); i++) {
+		struct opts opts;
+
+		opts_parse(opt_defs_of("lvresize"), (char *[]){ "lvresize", cases[i].option, NULL },
+			   &opts);
+		IS_U64(resolve_extents(&opts, 4 << 20), cases[i].extents, "%s", cases[i].option);
+		opts_free(&opts);
+	}
+}
+
 int main(void)
 {
 	test_names();
 	test_pvs();
 	test_sizes();
+	test_extents();
 	return tap_done();
 }

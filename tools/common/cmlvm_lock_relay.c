@@ -162,13 +162,10 @@ static bool lv_is_on_clone(const struct lock_relay *relay, const char *vg, char 
 /* cmlvm would have run the command itself if it had seen a mirror in this VG. */
 static bool is_unexamined(const struct lock_relay *relay, const char *vg, char *request)
 {
-	char lockspace[VALUE_BYTES + 32];
-
 	for (char **known = relay->known_vgs; known && *known; known++)
 		if (!strcmp(*known, vg))
 			return false;
-	(void)snprintf(lockspace, sizeof(lockspace), "/sys/kernel/dlm/lvm_%s", vg);
-	return relay->has_failed_lookup && !access(lockspace, F_OK) &&
+	return relay->has_failed_lookup && lvmlockd_vg_has_lockspace(vg) &&
 	       (value_is(request, "request", "lock_vg") ? value_is(request, "mode", "ex") :
 		value_is(request, "request", "lock_lv") && !value_is(request, "mode", "un"));
 }

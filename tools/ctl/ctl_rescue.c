@@ -13,6 +13,7 @@
 #include "lib/device/dmdev.h"
 #include "lib/device/pv_binding.h"
 #include "lib/edit/rescue_edit.h"
+#include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_cmd.h"
 #include "lib/report/overview/doc.h"
 #include "tools/common/cmlvm_ask.h"
@@ -209,14 +210,12 @@ static int vg_overlay(const struct rescue *vg, struct cm_errmsg *err)
 
 static bool is_in_use(const struct rescue *vg)
 {
-	char path[256];
 	struct stat st;
 
 	for (uint32_t i = 0; i < vg->copies.count; i++)
 		if (!stat(vg->copies.copy[i].path, &st) && block_stack_has_lv(st.st_rdev))
 			return true;
-	(void)snprintf(path, sizeof(path), "/sys/kernel/dlm/lvm_%s", vg->copies.vg_name);
-	return !access(path, F_OK);
+	return lvmlockd_vg_has_lockspace(vg->copies.vg_name);
 }
 
 /* With the old UUIDs, a cluster that returns would rebuild its legs on these disks. */

@@ -10,6 +10,7 @@
 
 #include "base/file.h"
 #include "lib/daemon/paths.h"
+#include "lib/locking/lvmlockd.h"
 #include "lib/lvm/archive.h"
 #include "lib/metadata/metadata_cache.h"
 #include "lib/metadata/shadow_vg.h"
@@ -108,10 +109,9 @@ static int failure(const char *vg, const struct cm_errmsg *err)
 
 static int lock_failure(const char *vg, struct cm_errmsg *err)
 {
-	char here[128] = "", lockspace[256];
+	char here[128] = "";
 
-	(void)snprintf(lockspace, sizeof(lockspace), "/sys/kernel/dlm/lvm_%s", vg);
-	if (access(lockspace, F_OK) && !strstr(err->text, "not running"))
+	if (!lvmlockd_vg_has_lockspace(vg) && !strstr(err->text, "not running"))
 		cm_err_set(err, "the locks of VG %s are not started: vgchange --lock-start %s", vg,
 			   vg);
 	(void)gethostname(here, sizeof(here) - 1);

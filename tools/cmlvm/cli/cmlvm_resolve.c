@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -211,6 +212,20 @@ bool resolve_size(const char *word, char unit, uint64_t *bytes)
 		   size_scale(number, unit, bytes);
 	freelocale(plain);
 	return is_valid;
+}
+
+uint64_t resolve_extents(const struct opts *opts, uint64_t extent_bytes)
+{
+	const char *size = opts_value(opts, "size"), *extents = opts_value(opts, "extents");
+	uint64_t count;
+	char *end;
+
+	if (*(size ?: extents ?: "-") == '-')
+		return 0;
+	if (size)
+		return resolve_size(size, 'm', &count) ? howmany(count, extent_bytes) : 0;
+	count = strtoull(extents, &end, 10);
+	return *end ? 0 : count;
 }
 
 /* liblvm2cmd takes no word with both kinds of quotes, and clvmd none with a tab or a newline. */

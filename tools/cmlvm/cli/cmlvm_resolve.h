@@ -49,6 +49,8 @@ void resolve_pv_forward(const char *word, struct args *words);
  * A sign is skipped. Use LVM's --test for percentages and for the rounding to extents.
  */
 bool resolve_size(const char *word, char unit, uint64_t *bytes);
+/* The extents of --size or --extents, rounded up. 0 if absent, negative, invalid or in percent. */
+uint64_t resolve_extents(const struct opts *opts, uint64_t extent_bytes);
 /* Append @word with "." for the decimal point of the user's locale, which clvmd does not share. */
 void resolve_size_forward(const char *word, struct args *words);
 

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "lib/daemon/cluster_request.h"
+#include "lib/locking/lvmlockd.h"
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
@@ -19,15 +20,11 @@
 /* The shared VGs that are gone if the command succeeds. */
 static void vgs_find(const struct opts *opts, struct args *vgs)
 {
-	char vg[VG_NAME_MAX], lockspace[VG_NAME_MAX + 32];
+	char vg[VG_NAME_MAX];
 
-	for (size_t i = 0; !opts_has(opts, "select") && i < opts->positional_count; i++) {
-		if (!resolve_vg(opts->positional[i], vg))
-			continue;
-		(void)snprintf(lockspace, sizeof(lockspace), "/sys/kernel/dlm/lvm_%s", vg);
-		if (!access(lockspace, F_OK))
+	for (size_t i = 0; !opts_has(opts, "select") && i < opts->positional_count; i++)
+		if (resolve_vg(opts->positional[i], vg) && lvmlockd_vg_has_lockspace(vg))
 			args_add(vgs, vg);
-	}
 }
 
 /* Once its PVs are wiped, no node could tell a removed VG from a lost one. */

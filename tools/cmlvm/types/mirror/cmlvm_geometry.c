@@ -32,7 +32,6 @@ uint64_t geometry_region_bytes(const struct opts *opts)
 
 void geometry_emit_region(const char *vg, const struct opts *opts, struct args *words)
 {
-	const char *size = opts_value(opts, "size"), *extents = opts_value(opts, "extents");
 	const struct vg_model *model = metadata_model(vg, opts);
 	uint32_t usual_sect, region_sect;
 	uint64_t bytes, extent_bytes, free_bytes = 0;
@@ -42,10 +41,8 @@ void geometry_emit_region(const char *vg, const struct opts *opts, struct args *
 	extent_bytes = model->src.extent_sect * 512;
 	for_each_pv(pv, model)
 		free_bytes += vg_model_pv_free(model, pv) * extent_bytes;
-	if (extents && !strchr(extents, '%'))
-		bytes = strtoull(extents, NULL, 10) * extent_bytes;
-	else if (!size || !resolve_size(size, 'm', &bytes))
-		bytes = free_bytes / 2; /* the most that a percentage can mean */
+	/* Half of the free space is the most that a percentage can mean. */
+	bytes = resolve_extents(opts, extent_bytes) * extent_bytes ?: free_bytes / 2;
 	usual_sect = (uint32_t)(geometry_region_bytes(opts) / 512);
 	/* LVM rounds up to whole extents on every stripe. */
 	bytes += (opts_has(opts, "stripes") ? NEWLEGS_STRIPES_MAX : 1) * extent_bytes;

@@ -30,9 +30,7 @@ static bool conversion_allocates(const struct lv_node *found, const struct vg_lv
 static bool resize_allocates(const struct vg_model *model, const struct lv_node *found,
 			     const struct opts *opts)
 {
-	const char *size = opts_value(opts, "size"), *extents = opts_value(opts, "extents");
-	const char *value = size ?: extents;
-	uint64_t bytes;
+	const char *value = opts_value(opts, "size") ?: opts_value(opts, "extents");
 
 	if (words_hold(VIRTUAL_TYPES " thin vdo",
 		       dm_config_find_str(found->section->child, "segment1/type", "zero")))
@@ -41,9 +39,7 @@ static bool resize_allocates(const struct vg_model *model, const struct lv_node 
 		return opts_has_any(opts, "poolmetadatasize usepolicies");
 	if (*value == '+' || *value == '-' || strchr(value, '%'))
 		return *value != '-';
-	if (size)
-		return resolve_size(size, 'm', &bytes) && bytes > vg_model_lv_bytes(model, found);
-	return strtoull(extents, NULL, 10) > lv_extent_count(found);
+	return resolve_extents(opts, model->src.extent_sect * 512) > lv_extent_count(found);
 }
 
 /* To other commands, PVs mean what is to be removed, or are an error. */

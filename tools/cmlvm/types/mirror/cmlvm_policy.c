@@ -74,19 +74,12 @@ static bool survey_read(const char *vg, const struct opts *opts, struct vg_surve
 /* Of one leg; 0 if LVM has to tell. As in LVM, a percentage covers all legs together. */
 static uint64_t extents_asked(const struct opts *opts, const struct vg_survey *survey)
 {
-	const char *size = opts_value(opts, "size"), *extents = opts_value(opts, "extents");
-	uint64_t bytes, count, legs = number_of(opts, "mirrors") + 1ULL;
 	char *unit;
+	uint64_t count = strtoull(opts_value(opts, "extents") ?: "", &unit, 10);
+	uint64_t legs = number_of(opts, "mirrors") + 1ULL;
 
-	if (size && resolve_size(size, 'm', &bytes))
-		return howmany(bytes, survey->extent_bytes);
-	if (!extents || *extents == '-')
-		return 0;
-	count = strtoull(extents, &unit, 10);
-	if (!*unit)
-		return count;
 	if (count > 100 || strlen(unit) < 2)
-		return 0;
+		return resolve_extents(opts, survey->extent_bytes);
 	if (!strncasecmp(unit, "%FREE", strlen(unit)))
 		return survey->free_extents * count / 100 / legs;
 	if (!strncasecmp(unit, "%VG", strlen(unit)) || !strncasecmp(unit, "%PVS", strlen(unit)))

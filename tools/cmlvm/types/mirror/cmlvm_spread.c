@@ -22,11 +22,19 @@
 
 #define UNKNOWN_GROWTH	UINT32_MAX
 
+static const char *policy_in_effect(const char *lv_alloc, const char *vg_alloc,
+				    const struct opts *opts)
+{
+	const char *alloc = opts_value(opts, "alloc") ?: lv_alloc;
+
+	if (opts_is(opts, "contiguous", "y"))
+		return "contiguous";
+	return strcmp(alloc, "inherit") ? alloc : vg_alloc;
+}
+
 static const char *policy_of(const struct legs *legs, const struct opts *opts)
 {
-	const char *alloc = opts_has(opts, "alloc") ? opts_value(opts, "alloc") : legs->lv_alloc;
-
-	return strcmp(alloc, "inherit") ? alloc : legs->vg_alloc;
+	return policy_in_effect(legs->lv_alloc, legs->vg_alloc, opts);
 }
 
 static bool has_policy(const struct legs *legs, const struct opts *opts, const char *policy)
@@ -46,14 +54,12 @@ static bool leg_is_beside(const struct legs *legs, unsigned int leg, const char 
 static uint64_t growth_estimate(const struct legs *legs, const struct opts *opts)
 {
 	const char *value = resize_size(opts);
-	uint64_t extents = strtoull(value, NULL, 10), bytes;
+	uint64_t extents = resolve_extents(opts, legs->extent_bytes);
 
 	if (*value == '-')
 		return 0;
 	if (strchr(value, '%') || !opts_has_any(opts, "size extents"))
 		return UNKNOWN_GROWTH;
-	if (opts_has(opts, "size") && resolve_size(value, 'm', &bytes))
-		extents = howmany(bytes, legs->extent_bytes);
 	if (*value != '+')
 		extents -= MIN(extents, legs->extent_count);
 	return MIN(extents, UNKNOWN_GROWTH - 1);
@@ -81,11 +87,7 @@ static bool has_sites(void)
 /* A new mirror has the policy of its command, even if LVM has allocated it with another. */
 static bool new_has_policy(const char *vg_alloc, const struct opts *opts, const char *policy)
 {
-	const char *alloc = opts_value(opts, "alloc") ?: "inherit";
-
-	if (opts_is(opts, "contiguous", "y"))
-		alloc = "contiguous";
-	return !strcmp(strcmp(alloc, "inherit") ? alloc : vg_alloc, policy);
+	return !strcmp(policy_in_effect("inherit", vg_alloc, opts), policy);
 }
 
 bool spread_has_room(const struct vg_lv *lv, const struct opts *opts, uint32_t legs,
@@ -101,12 +103,10 @@ bool spread_has_room(const struct vg_lv *lv, const struct opts *opts, uint32_t l
 	    strtoul(opts_value(opts, "stripes") ?: "1", NULL, 10) > 1 ||
 	    resolve_unknown_pv(model, opts) || newlegs_named_pvs(lv, opts, &named) != STOCK_OK)
 		return false;
-	extents = growth_estimate(&(struct legs){ .extent_bytes = model->src.extent_sect * 512 },
-				  opts);
+	extents = resolve_extents(opts, model->src.extent_sect * 512);
 	request.named.pv = (const char *const *)named.word;
 	request.named.pv_count = (uint32_t)named.count;
-	return extents && extents != UNKNOWN_GROWTH &&
-	       mir_spread_has_room(model, legs, extents, &request);
+	return extents && mir_spread_has_room(model, legs, extents, &request);
 }
 
 /*

@@ -174,18 +174,14 @@ static uint64_t leg_share(const struct creation *c, uint64_t extents)
 static uint64_t extents_asked(const struct creation *c)
 {
 	const char *size = opts_value(c->opts, "size"), *extents = opts_value(c->opts, "extents");
-	uint64_t bytes, count = 0, extent_sect = c->origin.extent_sect;
+	uint64_t count = 0;
 	ARGS_AUTO words = {};
 	struct allocation allocation;
-	char *end;
 
-	if (size)
-		return !extents && *size != '-' && resolve_size(size, 'm', &bytes) ?
-		       (bytes / 512 + extent_sect - 1) / extent_sect : 0;
-	if (!strchr(extents, '%')) {
-		count = strtoull(extents, &end, 10);
-		return *end || *extents == '-' ? 0 : count;
-	}
+	if (size && extents)
+		return 0;
+	if (size || !strchr(extents, '%'))
+		return resolve_extents(c->opts, c->origin.extent_sect * 512ULL);
 	store_command(c, c->lv.lv, &words);
 	(void)allocator_try(c->lv.vg, &words, c->opts, &allocation);
 	for (size_t i = 0; i < allocation.count; i++)
