@@ -83,7 +83,7 @@ is 'a few extents are too little for GFS2' "$steps" $'node-1: lvextend -L 412M v
 refuses 'member(3)' agent s/400M/1100M/ 'the file systems need 700 MiB'
 changes '.luns[1].size_mib = 2048' agent 's/400M/all/; $a gfs2 small: 100M /srv/small'
 is 'all is what the smaller array has left' "$(grep -oE -- '-L [0-9]+M' <<< "$steps" | xargs)" \
-	'-L 904M -L 100M'
+	'-L 888M -L 100M'
 changes 'member(3)' agent s/400M/all/
 like 'also of a file system that exists' "$steps" 'lvextend -L 992M'
 changes 'member(3) | .luns[0].free_mib = 8' agent s/400M/all/

@@ -99,7 +99,7 @@ by_pcs='configured(3) | running(3) | del(.files["/etc/dlm/dlm.conf"]) | .running
 	.units.dlm = { is_active: false, state: "disabled" } | .pacemaker_owns_locks = true'
 changes "$by_pcs" agent "$pacemaker"
 is 'a cluster from pcs keeps its corosync and DLM' "$(grep -E 'corosync|dlm' <<< "$said")" ''
-like 'and gets the VG' "$steps" '^node-1: vgcreate --shared vg /dev/mapper/a /dev/mapper/b$'
+like 'and gets the VG' "$steps" '^node-1: vgcreate --shared --metadatasize 16m vg /dev/mapper/a /dev/mapper/b$'
 changes "$by_pcs | del(.running.cmirrord) | .units[].is_active = false" agent "$pacemaker"
 is 'daemons that setup starts are not restarted' "$(grep -oE '(re)?start cmirrord' <<< "$steps")" \
 	'start cmirrord'

@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # lvcreate stops while the metadata still has room for stale marks, and its remedy works online.
+# vgextend does not undo it.
 # long
 # subjects: metadata scale
 # rig: single-arrays
@@ -41,4 +42,19 @@ for array in a c; do array_restore $array; done
 wait_for 90 "clean metadata" metadata_is_clean
 legs_are 'current current'
 on 1 lvremove -qq -y vg
+
+echo "vgextend keeps the size of the areas"
+area_kib() { on 1 pvs --noheadings --nosuffix --units k -o pv_mda_size "/dev/mapper/$1" | xargs; }
+readd() { # readd ARRAY [OPTION...]
+	on 1 "vgreduce -qq vg /dev/mapper/$1 && pvremove -qq /dev/mapper/$1"
+	on 1 vgextend -qq "${@:2}" vg "/dev/mapper/$1"
+}
+readd b
+[ "$(area_kib b)" = "$(area_kib c)" ]
+readd b --metadatasize 2m
+[ "$(area_kib b)" = 3068.00 ]
+readd b --config metadata/pvmetadatasize=8192
+[ "$(area_kib b)" = 5116.00 ]
+on 1 'vgreduce -qq vg /dev/mapper/b && pvcreate -qq -y /dev/mapper/b'
+on 1 'vgextend vg /dev/mapper/b 2>&1' | has 'WARNING: .* to 1020 KiB, instead of 17404'
 arrays_remove

@@ -103,6 +103,6 @@ on 1 cmirrorctl setup take-down --yes --erase /etc/cmirror/vg.plan
 for n in 1 2; do on $n ip address add 10.79.0.$n/24 dev vec0; done
 changed 1 "s/320M/all/; \$a link ${RIG_NET}1: 10.79.0.1\nlink n2: 10.79.0.2"
 on 1 "touch $fs_dir/new" && on 2 "ls $fs_dir" | has -x new
-[ "$(on 1 df -m --output=size $fs_dir | tail -n 1)" -gt 480 ]
+[ "$(on 1 df -m --output=size $fs_dir | tail -n 1)" -gt 464 ]
 on 1 corosync-cfgtool -s | has 'LINK ID 1'
 on_all umount $fs_dir

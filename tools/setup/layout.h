@@ -16,6 +16,8 @@
 #include "tools/setup/survey.h"
 #include "tools/setup/timeouts.h"
 
+/* The area cannot grow later. This holds the most mirrors that can be active, with all legs. */
+#define METADATA_AREA_MIB  16U
 #define LV_TAG_UNFORMATTED "cmirror_setup_mkfs"	/* from lvcreate until mkfs has ended */
 #define VG_TAG_TAKEN_DOWN  "cmirror_setup_down"	/* no cluster uses the VG, so setup may take it */
 

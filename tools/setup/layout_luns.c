@@ -9,7 +9,8 @@
 #include "tools/setup/luns.h"
 #include "tools/setup/settings.h"
 
-#define PV_RESERVE_MIB	8U	/* metadata, and rounding to extents */
+#define PV_RESERVE_MIB	(METADATA_AREA_MIB + 8U)	/* the label, and rounding to extents */
+#define PV_LEAST_MIB	(PV_RESERVE_MIB + 8U)
 
 static void vg_find(struct layout *layout)
 {
@@ -184,7 +185,7 @@ static void content_check(struct layout *layout, struct layout_lun *lun)
 			return;
 		}
 	}
-	if (lun->seen->size_mib < (lun->plan->is_heartbeat ? 1 : 2 * PV_RESERVE_MIB))
+	if (lun->is_new && lun->seen->size_mib < (lun->plan->is_heartbeat ? 1 : PV_LEAST_MIB))
 		layout_refuse(layout, "line %u: %s is too small", lun->plan->line, path);
 	if (lun->is_new && !*lun->seen->wwid)
 		layout_warn(layout, "%s has no WWID: make sure that it is the same disk on all "

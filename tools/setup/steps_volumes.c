@@ -54,7 +54,8 @@ static void vg_add(struct steps *steps)
 	const char *vg = layout->plan->vg, *devices = new_devices(layout, false);
 
 	if (devices && !layout->vg)
-		first_runs(steps, "vgcreate --shared %s %s", vg, devices);
+		first_runs(steps, "vgcreate --shared --metadatasize %um %s %s", METADATA_AREA_MIB,
+			   vg, devices);
 	EACH_OF(node, layout, node)
 		EACH_OF(lun, layout, lun) {
 			const struct surveyed_lun *device = layout_lun_on(layout, lun, node);

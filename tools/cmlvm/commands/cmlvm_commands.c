@@ -44,7 +44,7 @@ static const struct command {
 	{ "pvmove", cmd_pvmove, true }, { "vgcfgrestore", cmd_vgcfgrestore, false },
 	{ "vgchange", cmd_vgchange, false }, { "vgck", cmd_vgck, true },
 	{ "pvchange", cmd_pvchange, true }, { "pvresize", cmd_pvchange, true },
-	{ "vgimport", cmd_vgimport, true },
+	{ "vgextend", cmd_vgextend, true }, { "vgimport", cmd_vgimport, true },
 	{ "vgmknodes", cmd_vgmknodes, false }, { "vgreduce", cmd_vgreduce, false },
 	{ "vgremove", cmd_vgremove, true }, { "vgsplit", cmd_vgsplit, true },
 };

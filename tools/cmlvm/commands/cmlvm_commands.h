@@ -12,12 +12,12 @@
  */
 int command_dispatch(char **argv);
 
-/* These return likewise. Only lvcreate, pvmove, vgimport and vgremove can get a malformed line. */
+/* These return likewise. The table in cmlvm_commands.c says which can get a malformed line. */
 typedef int command_fn(struct opts *opts);
 command_fn cmd_domain;
 command_fn cmd_firstleg, cmd_lvchange, cmd_lvconvert, cmd_lvcreate, cmd_lvremove, cmd_lvrename,
 	cmd_resize, cmd_vgcfgrestore, cmd_vgchange, cmd_vgmknodes, cmd_vgreduce,
-	cmd_vgimport, cmd_vgremove;
+	cmd_vgextend, cmd_vgimport, cmd_vgremove;
 
 /* Also pvresize. */
 command_fn cmd_pvchange;
