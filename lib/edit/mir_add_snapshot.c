@@ -35,7 +35,7 @@ static int cow_check(struct mir_edit *e, const struct request *request,
 
 static int segment_lv_add(struct mir_edit *e, const struct request *request)
 {
-	struct dm_config_node *lv, **end = &e->lvs->child;
+	struct dm_config_node *lv;
 	char name[32], text[1024];
 	unsigned int nr = 0;
 
@@ -52,10 +52,7 @@ static int segment_lv_add(struct mir_edit *e, const struct request *request)
 	lv = mir_edit_parse(e, text);
 	if (!lv)
 		return -ENOMEM;
-	while (*end)
-		end = &(*end)->sib;
-	lv->parent = e->lvs;
-	*end = lv;
+	mir_edit_append(e, lv);
 	return mir_edit_id_renew(e, lv);
 }
 

@@ -22,6 +22,17 @@ struct dm_config_node *mir_edit_child(const struct dm_config_node *node, const c
 	return at;
 }
 
+void mir_edit_append(struct mir_edit *e, struct dm_config_node *lv)
+{
+	struct dm_config_node **end = &e->lvs->child;
+
+	while (*end)
+		end = &(*end)->sib;
+	lv->parent = e->lvs;
+	lv->sib = NULL;
+	*end = lv;
+}
+
 void mir_edit_unlink(struct mir_edit *e, const struct dm_config_node *lv)
 {
 	struct dm_config_node **at = &e->lvs->child;

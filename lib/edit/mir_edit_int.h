@@ -30,9 +30,18 @@ int mir_edit_run(const char *text, const char *vg_name, const char *lv_name, mir
 int mir_edit_run_any(const char *text, const char *vg_name, const char *lv_name, mir_edit_fn *fn,
 		     const void *arg, char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/*
+ * thin_edit.c: the same for a thin pool, whose section becomes e->lv. @e needs only src.err, and a
+ * mirror of the VG.
+ */
+int thin_edit_run(const char *text, struct mir_edit *e, const char *pool_name, mir_edit_fn *fn,
+		  const void *arg, char **out) CM_MUST_CHECK;
+
 /* A section, or with @is_value a value, directly under @node; NULL when there is none. */
 struct dm_config_node *mir_edit_child(const struct dm_config_node *node, const char *key,
 				      bool is_value);
+/* Makes @lv the last LV of the VG. */
+void mir_edit_append(struct mir_edit *e, struct dm_config_node *lv);
 /* LV @lv is none any more. */
 void mir_edit_unlink(struct mir_edit *e, const struct dm_config_node *lv);
 /* Section @from has no value @key any more, if it had one. */
@@ -52,6 +61,8 @@ struct dm_config_node *mir_edit_parse(struct mir_edit *e, const char *text);
 void mir_edit_log_unlink(struct mir_edit *e);
 /* mir_wrap.c: a hidden copy of @lv, behind it, gets the name of leg @nr. */
 int mir_edit_leg_clone(struct mir_edit *e, struct dm_config_node *lv, uint32_t nr) CM_MUST_CHECK;
+/* mir_wrap.c: @parent keeps only its values. Returns the end of their list. */
+struct dm_config_node **mir_edit_sections_drop(struct dm_config_node *parent);
 /* mir_wrap.c: @seg becomes the only segment of @lv. */
 void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node *seg);
 /* mir_wrap.c: the segments of @from replace those of @to. */

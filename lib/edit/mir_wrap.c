@@ -48,10 +48,9 @@ static struct dm_config_node *segment_make(struct mir_edit *e, const char *leg_l
 	return seg;
 }
 
-/* Returns the end of the remaining children. */
-static struct dm_config_node **segments_drop(struct dm_config_node *lv)
+struct dm_config_node **mir_edit_sections_drop(struct dm_config_node *parent)
 {
-	struct dm_config_node **at = &lv->child;
+	struct dm_config_node **at = &parent->child;
 
 	while (*at) {
 		if ((*at)->v)
@@ -64,7 +63,7 @@ static struct dm_config_node **segments_drop(struct dm_config_node *lv)
 
 void mir_edit_segments_replace(struct dm_config_node *lv, struct dm_config_node *seg)
 {
-	*segments_drop(lv) = seg;
+	*mir_edit_sections_drop(lv) = seg;
 	seg->parent = lv;
 	mir_edit_child(lv, "segment_count", true)->v->v.i = 1;
 }
@@ -102,7 +101,7 @@ int mir_edit_wrap(const char *text, const char *vg_name, const char *lv_name, ui
 
 void mir_edit_segments_take(struct dm_config_node *to, struct dm_config_node *from)
 {
-	struct dm_config_node **at = segments_drop(to), *node, *next;
+	struct dm_config_node **at = mir_edit_sections_drop(to), *node, *next;
 
 	for (node = from->child; node; node = next) {
 		next = node->sib;

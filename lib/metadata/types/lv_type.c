@@ -32,6 +32,14 @@ const struct lv_type lv_type_snapshot = {
 
 const struct lv_type lv_type_error = { "error", LINKS(), NULL };
 
+const struct lv_type lv_type_thin_pool = {
+	"thin-pool*", LINKS(PART("pool"), PART("metadata")), NULL,
+};
+
+const struct lv_type lv_type_thin = {
+	"thin*", LINKS(SHARED("thin_pool"), SHARED("external_origin")), NULL,
+};
+
 /* The first match counts. Plain LVM runs all types from the fifth on. */
 static const struct lv_type *const types[] = {
 	&lv_type_linear, &lv_type_mirror, &lv_type_snapshot, &lv_type_error,
@@ -40,8 +48,7 @@ static const struct lv_type *const types[] = {
 	RAID("raid1*", .set_size = UINT32_MAX, .spare = LV_SPARE_ALL_BUT_ONE),
 	RAID("raid6*", .set_size = UINT32_MAX, .spare = 2),
 	RAID("raid*", .set_size = UINT32_MAX, .spare = 1),
-	TYPE("thin-pool*", PART("pool"), PART("metadata")),
-	TYPE("thin*", SHARED("thin_pool"), SHARED("external_origin")),
+	&lv_type_thin_pool, &lv_type_thin,
 	TYPE("cache-pool*", PART("data"), PART("metadata")),
 	TYPE("cache*", LAYERED, PART("cache_pool")),
 	TYPE("writecache*", LAYERED, PART("writecache")),

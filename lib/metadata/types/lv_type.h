@@ -45,6 +45,8 @@ struct lv_type {
 
 /* These are the types that clvmd runs. The first includes striped LVs. */
 extern const struct lv_type lv_type_linear, lv_type_mirror, lv_type_snapshot;
+/* These are the types of thin_pool.h. */
+extern const struct lv_type lv_type_thin_pool, lv_type_thin;
 /* An LV that has given up its extents, as a leg does before plain LVM removes it. */
 extern const struct lv_type lv_type_error;
 
