@@ -94,12 +94,17 @@ is 'and the free node numbers' \
 	"$(sed -nE 's/^ *\+ .(name = node-|number = )//p' <<< "$said" | tail -n 8 | paste -d= - - |
 		xargs)" '1=0 3=1 4=2 2=5'
 
+changes '.luns[1].content = "empty-pv"' agent ''
+like 'an empty PV gets a new metadata area' "$(grep -E 'pvremove|vgcreate' <<< "$steps" | xargs)" \
+	'^node-1: pvremove --lockopt skipgl /dev/mapper/b node-1: vgcreate'
+
 pacemaker='/^fence/d; s/^gfs2.*/fence: pacemaker/'
 by_pcs='configured(3) | running(3) | del(.files["/etc/dlm/dlm.conf"]) | .running.pacemakerd = "y" |
 	.units.dlm = { is_active: false, state: "disabled" } | .pacemaker_owns_locks = true'
 changes "$by_pcs" agent "$pacemaker"
 is 'a cluster from pcs keeps its corosync and DLM' "$(grep -E 'corosync|dlm' <<< "$said")" ''
-like 'and gets the VG' "$steps" '^node-1: vgcreate --shared --metadatasize 16m vg /dev/mapper/a /dev/mapper/b$'
+like 'and gets the VG' "$steps" \
+	'^node-1: vgcreate --shared --metadatasize 16m vg /dev/mapper/a /dev/mapper/b$'
 changes "$by_pcs | del(.running.cmirrord) | .units[].is_active = false" agent "$pacemaker"
 is 'daemons that setup starts are not restarted' "$(grep -oE '(re)?start cmirrord' <<< "$steps")" \
 	'start cmirrord'

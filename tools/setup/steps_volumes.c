@@ -53,6 +53,10 @@ static void vg_add(struct steps *steps)
 	const struct layout *layout = steps->layout;
 	const char *vg = layout->plan->vg, *devices = new_devices(layout, false);
 
+	/* LVM would keep the metadata area of a PV that exists, however small it is. */
+	EACH_OF(lun, layout, lun)
+		if (lun->is_new && lun->on[0] && lun->on[0]->content == CONTENT_EMPTY_PV)
+			first_runs(steps, "pvremove --lockopt skipgl %s", device_of(lun));
 	if (devices && !layout->vg)
 		first_runs(steps, "vgcreate --shared --metadatasize %um %s %s", METADATA_AREA_MIB,
 			   vg, devices);
