@@ -207,18 +207,22 @@ static int notsynced_drop(struct mir_edit *e)
 	return mirror ? mir_edit_filter(e, mirror, word, false) : 0;
 }
 
+int mir_edit_lock_type_check(struct mir_edit *e)
+{
+	if (!strcmp(e->mir->lock_type, "none") || !strcmp(e->mir->lock_type, "dlm"))
+		return 0;
+	cm_err_set(e->src.err, "volume group %s has lock type %s: changing legs and logs "
+		   "requires dlm", e->src.vg_name, e->mir->lock_type);
+	return -ENOTSUP;
+}
+
 static int edit_text(struct mir_edit *e, mir_edit_fn *fn, const void *arg, char **out)
 {
 	char *text;
-	int r = mir_src_open(&e->src, e->tree);
+	int r = mir_src_open(&e->src, e->tree) ?: mir_edit_lock_type_check(e);
 
 	if (r)
 		return r;
-	if (strcmp(e->mir->lock_type, "none") && strcmp(e->mir->lock_type, "dlm")) {
-		cm_err_set(e->src.err, "volume group %s has lock type %s: changing legs and logs "
-			   "requires dlm", e->src.vg_name, e->mir->lock_type);
-		return -ENOTSUP;
-	}
 	find_mirror(e);
 	r = fn(e, arg);
 	if (!r)

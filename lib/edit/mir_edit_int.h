@@ -37,6 +37,9 @@ int mir_edit_run_any(const char *text, const char *vg_name, const char *lv_name,
 int thin_edit_run(const char *text, struct mir_edit *e, const char *pool_name, mir_edit_fn *fn,
 		  const void *arg, char **out) CM_MUST_CHECK;
 
+/* The locks of sanlock live on a disk, which an edit cannot change. 0 or -ENOTSUP. */
+int mir_edit_lock_type_check(struct mir_edit *e) CM_MUST_CHECK;
+
 /* A section, or with @is_value a value, directly under @node; NULL when there is none. */
 struct dm_config_node *mir_edit_child(const struct dm_config_node *node, const char *key,
 				      bool is_value);

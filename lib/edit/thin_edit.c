@@ -31,7 +31,7 @@ int thin_edit_run(const char *text, struct mir_edit *e, const char *pool_name, m
 	e->tree = tree;
 	e->src.mem = tree->mem;
 	e->src.vg_name = e->mir->vg_name;
-	r = mir_src_open(&e->src, tree);
+	r = mir_src_open(&e->src, tree) ?: mir_edit_lock_type_check(e);
 	if (r)
 		return r;
 	e->lvs = mir_edit_child(e->src.vg, "logical_volumes", false);
@@ -76,6 +76,19 @@ static int refusal(struct mir_edit *e, int error, const char *lv_name, const cha
 {
 	cm_err_set(e->src.err, "%s/%s %s", e->src.vg_name, lv_name, why);
 	return error;
+}
+
+/* Is @name the store of a snapshot that is not thin, or the origin of one? */
+static bool is_in_thick_snapshot(const struct mir_edit *e, const char *name)
+{
+	for_each_section(lv, e->lvs) {
+		const char *store = lv_section_store(lv);
+
+		if (store && (!strcmp(store, name) ||
+			      !strcmp(dm_config_find_str(lv->child, "segment1/origin", ""), name)))
+			return true;
+	}
+	return false;
 }
 
 /* ---- transactions ---- */
@@ -165,10 +178,8 @@ static int template_take(struct mir_edit *e, const char *name, struct new_volume
 		return refusal(e, -EPERM, name, "is neither a volume of this pool nor a mirror");
 	if (mir_src_is_writable(lv))
 		return refusal(e, -EPERM, name, "must be read-only for clones: run lvchange -pr");
-	for_each_section(other, e->lvs)
-		if (lv_section_store(other) &&
-		    !strcmp(dm_config_find_str(other->child, "segment1/origin", ""), name))
-			return refusal(e, -EPERM, name, "has snapshots, which could be merged");
+	if (is_in_thick_snapshot(e, name))
+		return refusal(e, -EPERM, name, "is a snapshot or has one, so it could change");
 	new->template_name = name;
 	return mir_src_u64(&e->src, segment_of(e, name), "extent_count", &new->extents);
 }
@@ -236,7 +247,7 @@ static int volume_add(struct mir_edit *e, const struct thin_pool *pool, struct n
 	return section_add(e, pool, &new);
 }
 
-/* Returns the lowest free id above @id. No deletion is queued, so each free id is unused. */
+/* Returns the lowest id above @id that no volume has. */
 static uint32_t free_id_after(const struct thin_pool *pool, uint32_t id)
 {
 	id++;
@@ -269,12 +280,20 @@ int thin_edit_add_volumes(const char *text, const char *vg, const char *pool,
 
 /* ---- removal and rollback ---- */
 
+/* Its snapshots get the origin @heir, which may be NULL. */
 static void volume_unlink(struct mir_edit *e, const struct thin_pool *pool,
-			  const struct thin_volume *volume)
+			  const struct thin_volume *volume, const struct thin_volume *heir)
 {
-	for (size_t i = 0; i < pool->volume_count; i++)
-		if (pool->volume[i].origin == volume)
-			mir_edit_value_drop(segment_of(e, pool->volume[i].name), "origin");
+	for (size_t i = 0; i < pool->volume_count; i++) {
+		const char *name = pool->volume[i].name;
+
+		if (pool->volume[i].origin != volume || !mir_src_lv(&e->src, name))
+			continue;
+		if (heir)
+			mir_edit_child(segment_of(e, name), "origin", true)->v->v.str = heir->name;
+		else
+			mir_edit_value_drop(segment_of(e, name), "origin");
+	}
 	mir_edit_unlink(e, mir_edit_child(e->lvs, volume->name, false));
 }
 
@@ -297,7 +316,7 @@ static int volume_remove(struct mir_edit *e, const void *arg)
 	r = transaction_begin(e, c->pool) ?: merge_check(e, c->pool, volume);
 	if (r)
 		return r;
-	volume_unlink(e, c->pool, volume);
+	volume_unlink(e, c->pool, volume, NULL);
 	return users_check(e, volume) ?: deletion_queue(e, volume->device_id);
 }
 
@@ -307,15 +326,42 @@ int thin_edit_remove_volume(const char *text, const char *vg, const char *volume
 	return change_run(text, vg, volume_remove, (struct change){ .lv_name = volume }, out, err);
 }
 
+static int creations_abandon(struct mir_edit *e, const void *arg)
+{
+	const struct thin_pool *pool = ((const struct change *)arg)->pool;
+	int r = transaction_end(e, NULL);
+
+	for (size_t i = 0; i < pool->message_count && !r; i++) {
+		const struct thin_message *message = &pool->message[i];
+
+		if (message->created && mir_src_lv(&e->src, message->created->name)) {
+			volume_unlink(e, pool, message->created, NULL);
+			r = users_check(e, message->created);
+		}
+		r = r ?: deletion_queue(e, message->device_id);
+	}
+	return r;
+}
+
+int thin_edit_abandon_creations(const char *text, const char *vg, const char *pool, char **out,
+				struct cm_errmsg *err)
+{
+	return change_run(text, vg, creations_abandon, (struct change){ .lv_name = pool }, out,
+			  err);
+}
+
 static int rollback_check(struct mir_edit *e, const struct change *c,
 			  const struct thin_volume *snapshot)
 {
 	if (!snapshot || !snapshot->origin)
 		return refusal(e, -EINVAL, c->lv_name, "is no snapshot of a volume in its pool");
-	if (snapshot->origin->is_read_only)
-		return refusal(e, -EPERM, snapshot->origin->name, "is read-only");
+	/* Such a snapshot would get no copy of the chunks that change. */
+	if (is_in_thick_snapshot(e, snapshot->origin->name))
+		return refusal(e, -EPERM, snapshot->origin->name, "has a thick snapshot");
 	if (snapshot->is_merging)
 		return 0;
+	if (snapshot->origin->is_read_only)
+		return refusal(e, -EPERM, snapshot->origin->name, "is read-only");
 	return merge_check(e, c->pool, snapshot) ?: merge_check(e, c->pool, snapshot->origin);
 }
 
@@ -336,7 +382,7 @@ static int roll_back(struct mir_edit *e, const void *arg)
 	if (snapshot->template_name)
 		r = mir_edit_string_insert(e, mir_edit_child(segment, "device_id", true),
 					   "external_origin", snapshot->template_name);
-	volume_unlink(e, c->pool, snapshot);
+	volume_unlink(e, c->pool, snapshot, snapshot->origin);
 	return r ?: users_check(e, snapshot) ?: deletion_queue(e, snapshot->origin->device_id);
 }
 

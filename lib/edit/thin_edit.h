@@ -3,7 +3,7 @@
  * thin_edit.h - edits of thin pools and their volumes in a VG's metadata text.
  *
  * LVM refuses to build a pool on mirrors, and to change a pool that it does not run itself. It
- * accepts these texts from vgcfgrestore, and can finish their queued messages.
+ * accepts these texts from vgcfgrestore.
  *
  * An edit that queues messages begins a transaction, and is refused with -EBUSY until the last one
  * has been ended. So a queued message never refers to a volume that a later edit has changed.
@@ -45,16 +45,23 @@ struct thin_volume_request {
 int thin_edit_add_volumes(const char *text, const char *vg, const char *pool,
 			  const struct thin_volume_request *request, size_t count, char **out,
 			  struct cm_errmsg *err) CM_MUST_CHECK;
-/* Its snapshots stay, without an origin. */
+/* Its snapshots stay, without an origin. No node may have a table of it, even a standby table. */
 int thin_edit_remove_volume(const char *text, const char *vg, const char *volume, char **out,
 			    struct cm_errmsg *err) CM_MUST_CHECK;
 /*
- * The origin of @snapshot gets its data and its size, and @snapshot is gone, as after LVM's merge.
- * Neither may be open. This also ends a merge that plain LVM has put off.
+ * The origin of @snapshot gets its data, its size and its snapshots, and @snapshot is gone. No node
+ * may have a table of either. This also ends a merge that plain LVM has put off. Unlike LVM's
+ * merge, it leaves the other snapshots their origin, so that they can be rolled back to as well.
  */
 int thin_edit_roll_back(const char *text, const char *vg, const char *snapshot, char **out,
 			struct cm_errmsg *err) CM_MUST_CHECK;
-/* Drops the messages, once thin_pool_catch_up() has succeeded for this very text. */
+/*
+ * Gives up the volumes that the messages create, if the pool keeps refusing those. Their deletions
+ * take their place in the same transaction.
+ */
+int thin_edit_abandon_creations(const char *text, const char *vg, const char *pool, char **out,
+				struct cm_errmsg *err) CM_MUST_CHECK;
+/* Drops the messages, once thin_transaction_finish() has succeeded for this very text. */
 int thin_edit_end_transaction(const char *text, const char *vg, const char *pool, char **out,
 			      struct cm_errmsg *err) CM_MUST_CHECK;
 

@@ -199,6 +199,7 @@ static bool names(const struct mir_src *src, const struct dm_config_node *node, 
 
 	/* In stripes, LVM takes a name for a physical volume's first. */
 	if (!strcmp(node->key, "type") || !strcmp(node->key, "tags") ||
+	    !strcmp(node->key, "discards") ||
 	    (!strcmp(node->key, "stripes") && mir_src_child(src->pvs, lv_name)))
 		return false;
 	for (v = node->v; v; v = v->next)

@@ -2,15 +2,11 @@
 #include "lib/metadata/thin_pool.h"
 
 #include <errno.h>
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/mir_sub.h"
-
-#define MESSAGE_BYTES	80U
 
 static const char *const discards_words[] = {
 	[THIN_DISCARDS_IGNORE] = "ignore",
@@ -42,8 +38,6 @@ void thin_pool_cleanup(struct thin_pool **pool)
 	if (*pool)
 		dm_pool_destroy((*pool)->mem);
 }
-
-/* ---- reading ---- */
 
 /* Returns "" if the LV's segment has no such key. */
 static const char *word_of(const struct lv_node *lv, const char *key)
@@ -156,10 +150,19 @@ static int message_read(struct mir_src *src, const struct thin_pool *pool,
 	if (mir_src_u64(src, node, "delete", &id) || id > THIN_DEVICE_ID_MAX)
 		return damage(src, pool->name, "a message that names none of its volumes");
 	message->device_id = (uint32_t)id;
-	if (bsearch(&(struct thin_volume){ .device_id = message->device_id }, pool->volume,
-		    pool->volume_count, sizeof(*pool->volume), id_compare))
-		return damage(src, pool->name, "a message that deletes a volume in use");
 	return 0;
+}
+
+/* Plain LVM can give a new volume the id that an earlier message of the queue frees. */
+static bool deletes_volume(const struct thin_pool *pool, const struct thin_message *message)
+{
+	const struct thin_message *end = pool->message + pool->message_count;
+
+	for (const struct thin_message *later = message; later < end; later++)
+		if (later->created && later->device_id == message->device_id)
+			return false;
+	return bsearch(&(struct thin_volume){ .device_id = message->device_id }, pool->volume,
+		       pool->volume_count, sizeof(*pool->volume), id_compare);
 }
 
 static int messages_read(struct mir_src *src, const struct lv_node *lv, struct thin_pool *pool)
@@ -176,6 +179,9 @@ static int messages_read(struct mir_src *src, const struct lv_node *lv, struct t
 		return -ENOMEM;
 	for_each_section(node, lv->segment)
 		r = r ?: message_read(src, pool, node, &pool->message[pool->message_count++]);
+	for (size_t i = 0; i < count && !r; i++)
+		if (deletes_volume(pool, &pool->message[i]))
+			r = damage(src, pool->name, "a message that deletes a volume in use");
 	return r;
 }
 
@@ -267,49 +273,4 @@ int thin_pool_from_text(const char *text, const char *vg_name, const char *lv_na
 	CONFIG_AUTO *tree = metadata_parse(text);
 
 	return thin_pool_from_tree(tree, vg_name, lv_name, out, err);
-}
-
-/* ---- messages ---- */
-
-/* An earlier attempt may have got this far, because dm-thin commits after each message. */
-static int message_send(const struct thin_message *message, thin_send_fn *send, void *ctx)
-{
-	const struct thin_volume *created = message->created;
-	char text[MESSAGE_BYTES];
-	int r;
-
-	if (created && created->origin)
-		(void)snprintf(text, sizeof(text), "create_snap %u %u", message->device_id,
-			       created->origin->device_id);
-	else
-		(void)snprintf(text, sizeof(text), "%s %u", created ? "create_thin" : "delete",
-			       message->device_id);
-	r = send(ctx, text);
-	return r == (created ? -EEXIST : -ENODATA) ? 0 : r;
-}
-
-int thin_pool_catch_up(const struct thin_pool *pool, uint64_t device_transaction_id,
-		       thin_send_fn *send, void *ctx, struct cm_errmsg *err)
-{
-	char text[MESSAGE_BYTES];
-	int r = 0;
-
-	if (device_transaction_id == pool->transaction_id)
-		return 0;
-	if (!pool->message_count || device_transaction_id != pool->transaction_id - 1) {
-		cm_err_set(err, "thin pool %s/%s is at transaction %" PRIu64 ", but the VG's "
-			   "metadata describes %" PRIu64 "; restore the matching metadata",
-			   pool->data.vg_name, pool->name, device_transaction_id,
-			   pool->transaction_id);
-		return -ESTALE;
-	}
-	for (size_t i = 0; i < pool->message_count && !r; i++)
-		r = message_send(&pool->message[i], send, ctx);
-	(void)snprintf(text, sizeof(text), "set_transaction_id %" PRIu64 " %" PRIu64,
-		       device_transaction_id, pool->transaction_id);
-	r = r ?: send(ctx, text);
-	if (r)
-		cm_err_set(err, "thin pool %s/%s refuses a change: %s", pool->data.vg_name,
-			   pool->name, cm_strerror(r));
-	return r;
 }

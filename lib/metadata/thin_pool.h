@@ -2,9 +2,9 @@
 /*
  * thin_pool.h - a thin pool on two mirrors, and its volumes, as the VG's metadata describes them.
  *
- * The segments are LVM's own, and so is the queue of messages by which the pool's devices follow
- * the text (doc/internals/thin.md). In a description, no two volumes have the same device id, and
- * every origin and every volume of a message belongs to the pool. No I/O.
+ * The segments are LVM's own, and so is the queue of messages (thin_transaction.h). In a
+ * description, no two volumes have the same device id, every origin and every volume of a message
+ * belongs to the pool, and the messages leave each volume with a device. No I/O.
  */
 #ifndef CM_THIN_POOL_H
 #define CM_THIN_POOL_H
@@ -70,17 +70,5 @@ const struct thin_volume *thin_volume_find(const struct thin_pool *pool, const c
 bool thin_chunk_is_valid(uint64_t chunk_sect);
 /* Returns the word of the metadata, and of --discards. */
 const char *thin_discards_word(enum thin_discards discards);
-
-/* Sends one message to the pool's device. Returns 0 or a negative errno. */
-typedef int thin_send_fn(void *ctx, const char *message);
-
-/*
- * Brings a pool whose device reports @device_transaction_id up to the text, also after an earlier
- * call was interrupted. The origin of each queued snapshot must be suspended or inactive on all
- * nodes. Returns 0, the error of @send, or -ESTALE if the text describes another state of the pool,
- * as after vgcfgrestore. Its volumes must then not be used, because their ids may have been reused.
- */
-int thin_pool_catch_up(const struct thin_pool *pool, uint64_t device_transaction_id,
-		       thin_send_fn *send, void *ctx, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

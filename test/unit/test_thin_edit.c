@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "lib/edit/thin_edit.h"
+#include "lib/metadata/thin_transaction.h"
 #include "lib/metadata/vg_model.h"
 #include "test/lib/random.h"
 #include "test/lib/tap.h"
@@ -47,7 +48,8 @@ static void mirrors_load(void)
 	edited = metadata_load("vg-three-mirrors.txt");
 	(void)kept(0);
 	replace("FYQIXe\"\n", "FYQIXe\"\ntags = [\"web\", \"cmirror_writemostly=x\"]\n");
-	replace("AhHWwL\"\n\t\t\tstatus = [\"READ\", \"VISIBLE\"]\n\t\t\tflags = [\"WRITE_LOCKED\"]",
+	replace("AhHWwL\"\n\t\t\tstatus = [\"READ\", \"VISIBLE\"]\n"
+		"\t\t\tflags = [\"WRITE_LOCKED\"]",
 		"AhHWwL\"\nstatus = [\"READ\", \"VISIBLE\"]\nflags = []");
 }
 
@@ -192,8 +194,11 @@ static void test_volumes(void)
 	IS_INT(roll_back_queued("d") ?: end(), 0, "a rollback takes the snapshot's size");
 	IS_INT(roll_back_queued("b") ?: end(), 0, "and keeps the template");
 	volumes_are("a:2:400<disk root:4:20@c-1 c:5:800<a disk:6:1200");
+	IS_INT(add("passdown", "c", 0) ?: roll_back_queued("c") ?: end(), 0, "from the middle");
+	volumes_are("passdown:1:800<a root:4:20@c-1 a:5:800<disk disk:6:1200");
 	IS_INT(remove_queued("a") ?: end(), 0, "an origin is removed before its snapshot");
-	volumes_are("root:4:20@c-1 c:5:800 disk:6:1200");
+	volumes_are("passdown:1:800 root:4:20@c-1 disk:6:1200");
+	IS_INT(remove_queued("passdown"), 0, "a word of the pool's segment is no use of a volume");
 }
 
 static void test_volume_refusals(void)
@@ -231,6 +236,29 @@ static void test_volume_refusals(void)
 	refused(add("a", "c-1", 0), -EPERM, "must be read-only");
 }
 
+static void thick_snapshot_add(const char *origin, const char *store)
+{
+	char section[512];
+
+	(void)snprintf(section, sizeof(section), "logical_volumes {\nsnapshot0 { segment1 { "
+		       "type = \"snapshot\" origin = \"%s\" cow_store = \"%s\" } }", origin, store);
+	replace("logical_volumes {", section);
+}
+
+static void test_thick_snapshots(void)
+{
+	pool_load();
+	thick_snapshot_add("disk", "lin");
+	refused(roll_back_queued("mon"), -EPERM, "thick snapshot");
+	refused(remove_queued("disk"), -EPERM, "in use");
+	pool_load();
+	thick_snapshot_add("c-1", "lin");
+	refused(add("a", "c-1", 0), -EPERM, "could change");
+	pool_load();
+	thick_snapshot_add("lin", "c-1");
+	refused(add("a", "c-1", 0), -EPERM, "could change");
+}
+
 static void test_damage(void)
 {
 	static const char *const cases[][3] = {
@@ -265,6 +293,7 @@ struct device {
 	uint64_t transaction_id;
 	int content[DEVICES_MAX];	/* by device id; 0 if there is none */
 	int messages_left;		/* before the node crashes */
+	bool fails_commit, is_read_only;
 };
 
 #define ZEROS 1
@@ -280,6 +309,7 @@ static int device_message(void *ctx, const char *message)
 	if (*message == 's') {
 		CM_ASSERT(id == device->transaction_id);
 		device->transaction_id = second;
+		device->is_read_only = device->fails_commit;
 		return 0;
 	}
 	CM_ASSERT(id < DEVICES_MAX && second < DEVICES_MAX);
@@ -287,6 +317,8 @@ static int device_message(void *ctx, const char *message)
 		return -ENODATA;
 	if (*message == 'c' && device->content[id])
 		return -EEXIST;
+	if (strstr(message, "snap") && !device->content[second])
+		return -ENODATA;
 	if (*message == 'd')
 		device->content[id] = 0;
 	else
@@ -294,15 +326,35 @@ static int device_message(void *ctx, const char *message)
 	return 0;
 }
 
+static int device_status(void *ctx, struct thin_status *status)
+{
+	const struct device *device = ctx;
+
+	*status = (struct thin_status){ device->transaction_id, !device->is_read_only };
+	return 0;
+}
+
+static int run_on(struct device *device, typeof(thin_transaction_finish) step)
+{
+	THIN_POOL_AUTO *pool = described();
+
+	return step(pool, &(struct thin_device){ device_message, device_status, device }, &err);
+}
+
 /* The node crashes at random moments, also after the last message. */
-static void catch_up(struct device *device, uint64_t *seed)
+static void transaction_run(struct device *device, uint64_t *seed)
 {
 	THIN_POOL_AUTO *pool = described();
 	int r;
 
+	/* Plain LVM has left a device with the id of the new volume. */
+	if (pool->message_count && pool->message->created && !random_between(seed, 0, 3))
+		device->content[pool->message->device_id] = -1;
+	device->messages_left = -1;
+	CM_ASSERT(!pool->message_count || !run_on(device, thin_transaction_prepare));
 	do {
 		device->messages_left = random_between(seed, 0, 4);
-		r = thin_pool_catch_up(pool, device->transaction_id, device_message, device, &err);
+		r = run_on(device, thin_transaction_finish);
 		CM_ASSERT(!r || r == -EIO);
 	} while (r || !random_between(seed, 0, 3));
 	CM_ASSERT(!end());
@@ -335,7 +387,7 @@ static void random_step(struct device *device, int *want, uint64_t *seed)
 		CM_ASSERT(!remove_queued(name));
 		want[nr] = 0;
 	}
-	catch_up(device, seed);
+	transaction_run(device, seed);
 }
 
 /* Has each volume its own data, and the pool no further device? */
@@ -367,20 +419,53 @@ static void test_random_changes(uint64_t seed)
 	IS_INT(step, STEPS, "seed %" PRIu64 ": every volume has its data after each change", seed);
 }
 
+/* The pool of pool_load(), at transaction @id. */
+static struct device device_at(uint64_t id)
+{
+	return (struct device){ id, { 0, 11, 12, 13 }, .messages_left = -1 };
+}
+
 static void test_other_transactions(void)
 {
-	struct device untouched = {};
-	THIN_POOL_AUTO *idle = NULL;
-	THIN_POOL_AUTO *busy = NULL;
+	struct device older = device_at(2), newer = device_at(4);
 
 	pool_load();
-	idle = described();
-	CM_ASSERT(idle->transaction_id == 3 && !remove_queued("mon"));
-	busy = described();
-	refused(thin_pool_catch_up(idle, 4, device_message, &untouched, &err), -ESTALE, "at trans");
-	refused(thin_pool_catch_up(idle, 2, device_message, &untouched, &err), -ESTALE, "at trans");
-	refused(thin_pool_catch_up(busy, 2, device_message, &untouched, &err), -ESTALE, "at trans");
-	IS_INT(untouched.messages_left, 0, "a pool in another state gets no message");
+	refused(run_on(&newer, thin_transaction_finish), -ESTALE, "at transaction 4");
+	refused(run_on(&older, thin_transaction_finish), -ESTALE, "at transaction 2");
+	CM_ASSERT(!add_queued("a", NULL, 1));
+	refused(run_on(&older, thin_transaction_finish), -ESTALE, "at transaction 2");
+	refused(run_on(&older, thin_transaction_prepare), -ESTALE, "at transaction 2");
+	refused(run_on(&newer, thin_transaction_prepare), -ESTALE, "at transaction 4");
+	OK(older.messages_left == -1 && newer.messages_left == -1, "neither has got a message");
+}
+
+static void test_failing_pools(void)
+{
+	struct device device = device_at(3);
+
+	pool_load();
+	device.is_read_only = true;
+	IS_INT(run_on(&device, thin_transaction_finish), 0, "a read-only pool can still be used");
+	CM_ASSERT(!add_queued("a", "mon", 0));
+	refused(run_on(&device, thin_transaction_prepare), -EROFS, "read-only");
+	device = device_at(3);
+	device.fails_commit = true;
+	refused(run_on(&device, thin_transaction_finish), -EROFS, "read-only");
+	refused(run_on(&device, thin_transaction_finish), -EROFS, "read-only");
+
+	device = device_at(3);
+	device.content[2] = 0;
+	refused(run_on(&device, thin_transaction_finish), -ENODATA, "refuses");
+	IS_INT(kept(thin_edit_abandon_creations(text, VG, "m", &edited, &err)) ?:
+	       run_on(&device, thin_transaction_finish) ?: end(), 0, "that snapshot is given up");
+	volumes_are("disk:1:400 mon:2:400<disk root:3:20@c-1");
+	IS_U64(device.transaction_id, 4, "within its transaction");
+
+	pool_load();
+	device = device_at(2);
+	replace("zero_new_blocks=1", "message1 { delete=3 } message2 { create=\"root\" }");
+	IS_INT(run_on(&device, thin_transaction_finish), 0, "plain LVM has reused an id at once");
+	IS_INT(device.content[3], ZEROS, "for a new device");
 }
 
 int main(int argc, char **argv)
@@ -396,8 +481,10 @@ int main(int argc, char **argv)
 	test_creation_refusals();
 	test_volumes();
 	test_volume_refusals();
+	test_thick_snapshots();
 	test_damage();
 	test_other_transactions();
+	test_failing_pools();
 	for (uint64_t seed = 1; seed <= SEEDS; seed++)
 		test_random_changes(seed);
 	free(text);
