@@ -71,6 +71,19 @@ int mir_src_open(struct mir_src *src, const struct dm_config_tree *tree)
 	return 0;
 }
 
+int mir_src_begin(struct mir_src *src, const struct dm_config_tree *tree)
+{
+	int r;
+
+	cm_err_set(src->err, "out of memory");
+	r = mir_src_open(src, tree);
+	if (r)
+		return r;
+	src->graph = vg_graph_of(tree, src->vg_name);
+	src->mem = src->graph ? dm_pool_create("description", 4096) : NULL;
+	return src->mem ? 0 : -ENOMEM;
+}
+
 const struct dm_config_node *mir_src_child(const struct dm_config_node *node, const char *key)
 {
 	for (node = node->child; node; node = node->sib)

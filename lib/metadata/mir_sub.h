@@ -28,6 +28,8 @@ struct mir_src {
 int mir_src_find(struct mir_src *src, const struct dm_config_tree *tree) CM_MUST_CHECK;
 /* The same for a VG that must have LVs. This also reads its UUID and its extent size. */
 int mir_src_open(struct mir_src *src, const struct dm_config_tree *tree) CM_MUST_CHECK;
+/* That, and it sets the graph and a new src->mem, which the caller destroys. Also -ENOMEM. */
+int mir_src_begin(struct mir_src *src, const struct dm_config_tree *tree) CM_MUST_CHECK;
 
 /* The section of VG @vg_name; NULL when there is none. */
 const struct dm_config_node *mir_src_vg(const struct dm_config_tree *tree, const char *vg_name);

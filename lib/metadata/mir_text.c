@@ -53,18 +53,12 @@ static int from_tree(const struct dm_config_tree *tree, const char *vg_name, con
 {
 	struct mir_src src = { .vg_name = vg_name, .err = err, .may_be_plain = may_be_plain };
 	struct mir *mir;
-	int r;
+	int r = mir_src_begin(&src, tree);
 
-	cm_err_set(err, "out of memory");
-	src.mem = dm_pool_create("mir", 4096);
-	if (!src.mem)
-		return -ENOMEM;
+	if (r)
+		return r;
 	mir = dm_pool_zalloc(src.mem, sizeof(*mir));
-	r = mir ? mir_src_open(&src, tree) : -ENOMEM;
-	if (!r) {
-		src.graph = vg_graph_of(tree, vg_name);
-		r = src.graph ? mir_src_fill(&src, lv_name, mir) : -ENOMEM;
-	}
+	r = mir ? mir_src_fill(&src, lv_name, mir) : -ENOMEM;
 	if (r) {
 		dm_pool_destroy(src.mem);
 		return r;

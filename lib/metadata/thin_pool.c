@@ -246,18 +246,12 @@ int thin_pool_from_tree(const struct dm_config_tree *tree, const char *vg_name, 
 {
 	struct mir_src src = { .vg_name = vg_name, .err = err };
 	struct thin_pool *pool;
-	int r;
+	int r = mir_src_begin(&src, tree);
 
-	cm_err_set(err, "out of memory");
-	src.mem = dm_pool_create("thin pool", 4096);
-	if (!src.mem)
-		return -ENOMEM;
+	if (r)
+		return r;
 	pool = dm_pool_zalloc(src.mem, sizeof(*pool));
-	r = pool ? mir_src_open(&src, tree) : -ENOMEM;
-	if (!r) {
-		src.graph = vg_graph_of(tree, vg_name);
-		r = src.graph ? pool_read(&src, lv_name, pool) : -ENOMEM;
-	}
+	r = pool ? pool_read(&src, lv_name, pool) : -ENOMEM;
 	if (r) {
 		dm_pool_destroy(src.mem);
 		return r;
