@@ -53,6 +53,7 @@ on 2 blkdiscard -z -o 120M -l 1M /dev/mapper/b
 diff <(echo "$before") <(setup_state) || die "a refused run has changed something"
 
 echo "== interruptions"
+on 1 pvcreate /dev/mapper/b
 interrupted_at 'dlm.conf'
 interrupted_at 'start dlm'
 interrupted_at 'fstab'
@@ -79,6 +80,7 @@ fs_goes_on "with the third node"
 fs_stop 1 2 3
 on_all '! corosync-quorumtool -s | grep 2Node'
 on 1 vgs -o pv_count,tags vg | has -E ' 3 .*cmirror_io_deadline=45' || die "wrong PVs or deadline"
+on 1 vgs -o vg_mda_size --units k vg | has 17404 || die "a PV has a small metadata area"
 wait_for 20 "a doctor without warnings" setup_doctor_is_content
 setup_changes_nothing 3
 refused '' 'the plan lacks n3, which is in the cluster'
