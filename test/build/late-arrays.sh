@@ -152,4 +152,24 @@ mv offer up/b1
 ok 'until it is back' soon is_connected b1
 ok 'which connects no other array' test ! -e sys/nvme/a1
 is 'a comment is no address' "$(grep -c old attempts)" 0
+
+# Each command takes a moment, and one for the address "hung" takes until the file "hung" is gone.
+fake nvme << 'END'
+echo "$*" >> attempts
+if [[ $* == *hung* ]]; then
+	while [ -e hung ]; do /bin/sleep 0.1; done
+else
+	mkdir running || : > overlap
+	/bin/sleep 0.1
+	rmdir running
+fi
+exit 1
+END
+world_new
+: > hung
+printf -- '-t tcp -a %s\n' hung a1 a2 b1 > etc/discovery.conf
+unit_start nvme-connect
+ok 'an address that hangs does not stop the others' is_tried_again b1
+ok 'whose commands do not overlap' test ! -e overlap
+rm hung
 tap_done
