@@ -38,11 +38,11 @@ on 2 lvremove -qq -f vg/remote
 echo "== --abort also ends the moves of plain LVM"
 on 1 'pgrep -x lvmpolld > /dev/null || lvmpolld'
 on 1 lvcreate -an -Zn -L20M -n idle vg $pv/b
-throttle 1
+array_slow c
 on 1 env CMIRROR_EXCLUSIVE=plain pvmove -b -i1 -n idle $pv/b $pv/c
 check_refusal 2 'not running on this node' pvmove --abort
 on 1 pvmove --abort
-throttle 100
+array_fast c
 [ "$(on 1 pvs --noheadings -o pv_pe_alloc_count $pv/c)" -eq 0 ] || die "the move has not ended"
 on 1 'lvremove -qq -f vg/idle && pkill -x lvmpolld'
 
