@@ -39,7 +39,7 @@ int overview_await(const char *socket, uint64_t wait_ms, json_t **out,
 bool overview_has_slow_node(const json_t *answers);
 /* Does a problem rest on something that a node has yet to read, and none is critical? Pure. */
 bool overview_is_provisional(const json_t *answers);
-/* Returns, by UUID, the name and seqno of each VG as the node furthest behind has it. Pure. */
+/* Returns, by UUID, the name and lowest seqno of each VG that is outdated on a node. Pure. */
 json_t *overview_outdated_vgs(const json_t *answers);
 /*
  * Replaces *@answers: gives slow nodes 6 s more, and asks again while they are provisional, until

@@ -35,8 +35,8 @@ static void shrinkage_report(const char *vg, const struct opts *opts, uint64_t b
 
 	if (now_bytes && now_bytes < before_bytes)
 		(void)fprintf(stderr, "  WARNING: A new PV limits the metadata area of %s to %"
-			      PRIu64 " KiB, instead of %" PRIu64 ". To avoid that, run vgreduce "
-			      "and pvremove on it, and repeat this command without pvcreate.\n",
+			      PRIu64 " KiB, instead of %" PRIu64 ". To undo that, run vgreduce "
+			      "and pvremove on the PV, and let vgextend create it anew.\n",
 			      vg, now_bytes >> 10, before_bytes >> 10);
 }
 
