@@ -36,7 +36,8 @@ printf '%s\n' alpha '' 'n1, n2' '' '1 7' '1 2' '' '' secret ip=bmc1 ip=bmc2 '' 9
 said=$(on 1 "script -qE never -c 'cmirrorctl setup' /dev/null < /host/answers") || :
 echo "[$SECONDS s] $said"
 for line in '7 is not in the list' 'password=\*\*\*' 'two_node: 1' 'ip=bmc1 delay=15' \
-	'n1: vgcreate .* 16m vg /dev/mapper/[ab] /dev/mapper/[ab]' 'nothing was changed'; do
+	'n1: vgcreate --shared --metadatasize 16m vg /dev/mapper/[ab] /dev/mapper/[ab]' \
+	'nothing was changed'; do
 	has -- "$line" <<< "$said" || die "the questions lack: $line"
 done
 fails grep secret <<< "$said"
