@@ -6,6 +6,7 @@
 #include "mirror/cmk.h"
 #include "mirror/leg_luns.h"
 #include "mirror/sparse_devices.h"
+#include "pool/standby.h"
 #include "snapshot/csnap.h"
 
 static int __init cmk_init(void)
@@ -28,8 +29,13 @@ static int __init cmk_init(void)
 	r = csnap_register();
 	if (r)
 		goto err_guard;
+	r = dm_register_target(&standby_type);
+	if (r)
+		goto err_csnap;
 	return 0;
 
+err_csnap:
+	csnap_unregister();
 err_guard:
 	guard_unregister();
 err_target:
@@ -46,6 +52,7 @@ static void __exit cmk_exit(void)
 {
 	cmk_sparse_devices_exit();
 	cmk_leg_luns_exit();
+	dm_unregister_target(&standby_type);
 	csnap_unregister();
 	guard_unregister();
 	cmk_target_unregister();
@@ -61,4 +68,5 @@ MODULE_AUTHOR("cmirror developers");
 MODULE_LICENSE("GPL");
 MODULE_VERSION(CMK_VERSION);
 MODULE_ALIAS("dm-cmirror");
+MODULE_ALIAS("dm-thin-standby");
 MODULE_ALIAS_GENL_FAMILY(CMIRROR_FAMILY);

@@ -19,6 +19,10 @@
 #define CMK_TARGET_NOWAIT 0
 #endif
 
+#ifndef BLK_OPEN_READ		/* before Linux 6.5 */
+#define BLK_OPEN_READ FMODE_READ
+#endif
+
 /* Has the device rejected the bio as malformed, for example for a misaligned buffer? */
 static inline bool cmk_status_is_invalid(blk_status_t status)
 {

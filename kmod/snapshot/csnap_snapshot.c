@@ -2,13 +2,10 @@
 /* csnap_snapshot.c - the snapshot target: maps each chunk to the store or to the origin. */
 #include <linux/module.h>
 
+#include "compat/block.h"
 #include "snapshot/csnap.h"
 
 #define BIO_CHUNKS_MAX 64u	/* of a bio that needs the server */
-
-#ifndef BLK_OPEN_READ		/* before Linux 6.5 */
-#define BLK_OPEN_READ FMODE_READ
-#endif
 
 struct snapshot_bio {
 	struct csnap_bio io;
