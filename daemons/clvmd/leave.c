@@ -11,6 +11,7 @@
 #include "daemons/clvmd/loop/host.h"
 #include "daemons/clvmd/worker/heal_pause.h"
 #include "daemons/clvmd/worker/work.h"
+#include "lib/activate/pool_task.h"
 #include "lib/daemon/autostart.h"
 #include "lib/daemon/paths.h"
 
@@ -98,6 +99,38 @@ out:
 		(void)close(fd);
 }
 
+struct leaving {
+	int failed_count;
+	bool is_blocked;	/* lvmlockd does not answer */
+};
+
+/* The volumes go first, because they keep the mirrors open. */
+static void pool_leave(void *ctx, const char *dm_uuid)
+{
+	struct leaving *leaving = ctx;
+	struct pool_task task;
+	struct cm_errmsg err;
+	int r = pool_task_begin(&task, dm_uuid, &err);
+
+	if (!r) {
+		for (size_t i = task.record.volume_count; i-- > 0;) {
+			const struct pool_volume volume = task.record.volume[i];
+
+			task.keeps_locks = leaving->is_blocked || task.has_timed_out;
+			if (!pool_task_release(&task, volume.dm_uuid, &err))
+				continue;
+			(void)fprintf(stderr, "clvmd: %s/%s stays active: %s\n", task.record.vg,
+				      volume.name, err.text);
+			leaving->failed_count++;
+		}
+		leaving->is_blocked |= task.has_timed_out;
+		r = pool_task_settle(&task, &err);
+		pool_task_end(&task);
+	}
+	if (r)
+		(void)fprintf(stderr, "clvmd: a thin pool stays active: %s\n", err.text);
+}
+
 static void autostart_cancel(void *ctx, const char *vg)
 {
 	(void)ctx;
@@ -110,8 +143,7 @@ int leave_all(void)
 {
 	static struct active_list list;
 	struct cm_errmsg err = { .text = "" };
-	bool is_blocked = false;
-	int failed_count = 0;
+	struct leaving leaving = {};
 	int r;
 
 	heal_pause(HEAL_PAUSE_SHUTDOWN_S);
@@ -123,9 +155,10 @@ int leave_all(void)
 				      "clvmd is not running (systemctl start clvmd)" : err.text);
 		return 1;
 	}
+	pool_record_each(pool_leave, &leaving);
 	for (uint32_t i = 0; i < list.count; i++)
 		if (list.at[i].is_mine)
-			failed_count += down_one(&list.at[i]) != 0;
-	record_each(lock_give_back, &is_blocked);
-	return failed_count ? 1 : 0;
+			leaving.failed_count += down_one(&list.at[i]) != 0;
+	record_each(lock_give_back, &leaving.is_blocked);
+	return leaving.failed_count ? 1 : 0;
 }

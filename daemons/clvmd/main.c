@@ -208,6 +208,7 @@ static int start(struct host *h, struct cm_errmsg *err)
 	if (r)
 		return r;
 	lock_adopt_all(h);
+	pools_start(h);
 	host_cluster_watch(h);
 	h->tick.fn = host_tick;
 	h->tick.ctx = h;
@@ -270,7 +271,7 @@ static int daemon_run(struct options *o)
 	priority_raise();
 	r = loop_run(host.loop);
 	/* As long as its lockspace is there dlm_controld cannot be stopped. */
-	if (lock_is_any(&host))
+	if (lock_is_any(&host) || pools_are_held(&host))
 		clu_destroy(host.clu);
 	else
 		clu_leave_clean(host.clu);

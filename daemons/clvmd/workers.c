@@ -24,6 +24,7 @@
 #include "daemons/clvmd/worker/marks.h"
 #include "daemons/clvmd/worker/vg_devices.h"
 #include "daemons/clvmd/worker/work_command.h"
+#include "daemons/clvmd/worker/work_pool.h"
 #include "daemons/clvmd/worker/work_witness.h"
 
 static const struct work_ops *const workers[] = {
@@ -35,6 +36,8 @@ static const struct work_ops *const workers[] = {
 	/* Recovery */
 	&work_monitor_ops, &work_scan_ops, &work_sweep_ops, &work_repair_ops, &work_rewrite_ops,
 	&work_marks_ops, &work_checkpoint_ops, &work_checkpoint_seen_ops,
+	/* Thin pools */
+	&work_pool_ops, &work_pool_growth_ops, &work_pool_support_ops,
 	/* The cluster view */
 	&work_survey_ops, &work_vg_forget_ops, &work_known_vgs_ops, &work_vg_starting_ops,
 	&work_vg_fate_ops,

@@ -25,6 +25,10 @@
 #define ALARM_DUPLICATE_PV	"duplicate-pv"
 #define ALARM_LATE_WRITES	"late-writes"
 #define ALARM_NO_DEADLINE	"no-deadline"
+#define ALARM_POOL_SPACE	"pool-space"
+#define ALARM_POOL_FULL		"pool-full"
+#define ALARM_POOL_CONTENDED	"pool-contended"
+#define ALARM_POOL_FAILED	"pool-failed"
 
 #define ALARM_TEXT_BYTES	512U
 

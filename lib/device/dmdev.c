@@ -23,6 +23,8 @@
 #define RETRY_STEP_MS	100u
 #define LINK_STEP_MS	10u
 #define READ_AHEAD	"/sys/dev/block/%u:%u/queue/read_ahead_kb"
+#define LVM_UDEV_NOSCAN_FLAG DM_SUBSYSTEM_UDEV_FLAG0
+#define UDEV_STAYS_UNPROBED DM_SUBSYSTEM_UDEV_FLAG7	/* see 09-cmirror.rules */
 #define UDEV_WAIT_S	15u
 #define UDEV_LATE_WAIT_S 1u
 #define UDEV_ROOM_BYTES	(64u << 10)	/* a few devices, each with a record of a page */
@@ -168,15 +170,25 @@ bool dmdev_is_type(const char *dm_uuid, const char *type)
 	return !dmdev_table(dm_uuid, found, params, &len_sect, &ignored) && !strcmp(found, type);
 }
 
-bool dmdev_status(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES])
+static bool status_read(const char *dm_uuid, bool flushes, char params[DMDEV_PARAMS_BYTES])
 {
 	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_STATUS, dm_uuid);
 	char *type = NULL, *line = NULL;
 	uint64_t start, len;
 
-	if (dmt && dm_task_no_flush(dmt) && dm_task_run(dmt))
+	if (dmt && (flushes || dm_task_no_flush(dmt)) && dm_task_run(dmt))
 		(void)dm_get_next_target(dmt, NULL, &start, &len, &type, &line);
 	return line && snprintf(params, DMDEV_PARAMS_BYTES, "%s", line) > 0;
+}
+
+bool dmdev_status(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES])
+{
+	return status_read(dm_uuid, false, params);
+}
+
+bool dmdev_status_flushing(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES])
+{
+	return status_read(dm_uuid, true, params);
 }
 
 static void errors_parse(const char *params, uint32_t *read_errors, uint32_t *write_errors)
@@ -273,7 +285,11 @@ static bool targets_add(struct dm_task *dmt, const struct dmdev_target *target, 
 
 static uint16_t create_flags(const struct dmdev_create *c)
 {
-	return udev_flags(c->is_hidden) | (c->is_snapshot ? DM_UDEV_LOW_PRIORITY_FLAG : 0);
+	const uint16_t unprobed = LVM_UDEV_NOSCAN_FLAG | UDEV_STAYS_UNPROBED |
+				  DM_UDEV_DISABLE_OTHER_RULES_FLAG;
+
+	return udev_flags(c->is_hidden) | (c->is_snapshot ? DM_UDEV_LOW_PRIORITY_FLAG : 0) |
+	       (c->is_unprobed ? unprobed : 0);
 }
 
 /* The library replaces the major number with that of device-mapper. */
@@ -594,7 +610,10 @@ int dmdev_query(const char *dm_uuid, const char *text, char reply[DMDEV_PARAMS_B
 	const char *said = is_done ? dm_task_get_message_response(dmt) : NULL;
 
 	(void)snprintf(reply, DMDEV_PARAMS_BYTES, "%s", said ? said : "");
-	return is_done ? 0 : failed(err, "send a message to", dm_uuid);
+	if (is_done)
+		return 0;
+	(void)failed(err, "send a message to", dm_uuid);
+	return dmt && dm_task_get_errno(dmt) ? -dm_task_get_errno(dmt) : -EIO;
 }
 
 int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err)
@@ -640,23 +659,30 @@ int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err)
 	return dmt && dm_task_run(dmt) ? 0 : failed(err, "clear the inactive table of", dm_uuid);
 }
 
-static int suspend(const char *dm_uuid, bool flushes, struct cm_errmsg *err)
+enum suspension { REQUEUES, FLUSHES, FREEZES };
+
+static int suspend(const char *dm_uuid, enum suspension how, struct cm_errmsg *err)
 {
 	DM_TASK_AUTO *dmt = task_by_uuid(DM_DEVICE_SUSPEND, dm_uuid);
-	bool is_done = dmt && (flushes || dm_task_no_flush(dmt)) &&
-		       dm_task_skip_lockfs(dmt) && dm_task_run(dmt);
+	bool is_done = dmt && (how != REQUEUES || dm_task_no_flush(dmt)) &&
+		       (how == FREEZES || dm_task_skip_lockfs(dmt)) && dm_task_run(dmt);
 
 	return is_done ? 0 : failed(err, "suspend", dm_uuid);
 }
 
 int dmdev_suspend(const char *dm_uuid, struct cm_errmsg *err)
 {
-	return suspend(dm_uuid, false, err);
+	return suspend(dm_uuid, REQUEUES, err);
 }
 
 int dmdev_drain(const char *dm_uuid, struct cm_errmsg *err)
 {
-	return suspend(dm_uuid, true, err);
+	return suspend(dm_uuid, FLUSHES, err);
+}
+
+int dmdev_freeze(const char *dm_uuid, struct cm_errmsg *err)
+{
+	return suspend(dm_uuid, FREEZES, err);
 }
 
 void dmdev_cookie_create(uint32_t *cookie)

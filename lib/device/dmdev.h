@@ -54,6 +54,8 @@ bool dmdev_is_type(const char *dm_uuid, const char *type);
 
 /* The status line of the first target. It waits for no I/O. */
 bool dmdev_status(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES]);
+/* The same, but a thin pool commits first. */
+bool dmdev_status_flushing(const char *dm_uuid, char params[DMDEV_PARAMS_BYTES]);
 
 /*
  * The errors of a mirror's legs since its live table was loaded, as masks of table positions: those
@@ -81,6 +83,7 @@ struct dmdev_create {
 	const char *dm_name, *dm_uuid;
 	bool is_hidden;		/* a part: /dev/mapper only, no scanning rules */
 	bool is_snapshot;	/* links such as /dev/disk/by-uuid stay with the origin */
+	bool is_unprobed;	/* udev reads nothing from it, and keeps its links */
 	bool is_read_only;
 	bool has_minor;
 	uint32_t minor;
@@ -188,6 +191,8 @@ int dmdev_clear(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 int dmdev_suspend(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 /* A suspend that requeues nothing. A mirror fails the writes that wait for a new table. */
 int dmdev_drain(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
+/* The same, after a file system on it has been frozen. The resume thaws that. */
+int dmdev_freeze(const char *dm_uuid, struct cm_errmsg *err) CM_MUST_CHECK;
 
 /* A cookie made beforehand, for dmdev_resume(): 0 when udev does not run. */
 void dmdev_cookie_create(uint32_t *cookie);
@@ -214,7 +219,7 @@ int dmdev_each_containing(const char *name_part, const char *uuid_prefix,
 void dmdev_list_hold(void);
 void dmdev_list_release(void);
 
-/* Send @text to the first target of the live table. 0, or -EIO with @err. */
+/* Send @text to the first target of the live table. 0, or its negative errno with @err. */
 int dmdev_message(const char *dm_uuid, const char *text, struct cm_errmsg *err) CM_MUST_CHECK;
 /* The same, with the target's answer. */
 int dmdev_query(const char *dm_uuid, const char *text, char reply[DMDEV_PARAMS_BYTES],

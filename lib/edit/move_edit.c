@@ -55,7 +55,8 @@ static int named_legs_first(char **text, const char *vg_name, const char *lv_nam
 static int start(struct mir_edit *e, const void *tag)
 {
 	static const char *const kept[] = { "READ", "WRITE", "WRITE_LOCKED", NULL };
-	const char *name = mir_src_join(&e->src, e->mir->lv_name, MOVE_NEW_SUFFIX);
+	const char *name = mir_src_join(&e->src, mir_stem_of(e->mir->lv_name).text,
+					MOVE_NEW_SUFFIX);
 	struct dm_config_node *lv = name ? mir_edit_child(e->lvs, name, false) : NULL;
 
 	if (!lv || !mir_src_has_word(lv, "tags", MIR_TAG_NEW)) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* thin_create.c - two mirrors become the hidden data and metadata LVs of a new thin pool. */
+/* thin_create.c - mirrors become the hidden data and metadata LVs of a thin pool. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -7,6 +7,7 @@
 
 #include "lib/edit/mir_edit_int.h"
 #include "lib/edit/thin_edit.h"
+#include "lib/metadata/pool_layer.h"
 
 #define METADATA_MIN_SECT	4096U	/* LVM's minimum */
 #define OWN_TAG_PREFIX		"cmirror_"
@@ -29,9 +30,6 @@ static const char *obstacle_of(const struct mir_edit *e, const struct mir *mir)
 	/* After a crash, a core log would have to copy the whole pool. */
 	if (!mir->has_log)
 		return "has a core log";
-	/* The marks that keep plain LVM from a stale leg would not reach the pool. */
-	if (mir_src_tag_suffix(mir_src_lv(&e->src, mir->lv_name), STALE_TAG_LEG))
-		return "has a stale leg";
 	return NULL;
 }
 
@@ -96,30 +94,40 @@ static int sub_lvs_rename(struct mir_edit *e, struct dm_config_node *lv, const c
 	return r;
 }
 
+static int mirror_rename(struct mir_edit *e, struct dm_config_node *lv, const char *name)
+{
+	int r = name ? sub_lvs_rename(e, lv, name) : -ENOMEM;
+
+	if (!r)
+		lv->key = name;
+	return r;
+}
+
 /* The pool has the lock, and the properties of a device that users open. */
-static int part_hide(struct mir_edit *e, struct dm_config_node *lv, const char *suffix)
+static int part_hide(struct mir_edit *e, struct dm_config_node *lv, const char *pool,
+		     const char *suffix)
 {
 	static const char *const permission[] = { "READ", "WRITE", "WRITE_LOCKED", NULL };
 	static const char *const dropped[] = {
 		"lock_args", "read_ahead", "major", "minor", "profile",
 	};
-	const char *name = mir_src_join(&e->src, e->mir->lv_name, suffix);
-	int r = name ? sub_lvs_rename(e, lv, name) : -ENOMEM;
+	int r = mirror_rename(e, lv, mir_src_join(&e->src, pool, suffix));
 
 	if (r)
 		return r;
-	lv->key = name;
+	mir_edit_tag_drop(lv, STALE_TAG_SKIP);
 	for (size_t i = 0; i < CM_ARRAY_COUNT(dropped); i++)
 		mir_edit_value_drop(lv, dropped[i]);
 	return mir_edit_filter(e, lv, permission, true);
 }
 
-/* The user's tags belong to the name, and ours describe the mirror. */
+/* The user's tags belong to the name, and so does the skip flag. Ours describe the mirror. */
 static void tags_divide(const struct mir *mir, struct dm_config_node *data,
 			struct dm_config_node *pool)
 {
 	for (uint32_t i = 0; i < mir->lv_tag_count; i++) {
-		bool is_own = !strncmp(mir->tag[i], OWN_TAG_PREFIX, strlen(OWN_TAG_PREFIX));
+		bool is_own = !strncmp(mir->tag[i], OWN_TAG_PREFIX, strlen(OWN_TAG_PREFIX)) &&
+			      strcmp(mir->tag[i], STALE_TAG_SKIP) != 0;
 
 		mir_edit_tag_drop(is_own ? pool : data, mir->tag[i]);
 	}
@@ -155,8 +163,9 @@ static int pool_create(struct mir_edit *e, const void *arg)
 		return -ENOMEM;
 	mir_edit_segments_replace(pool, segment);
 	tags_divide(e->mir, data, pool);
-	r = part_hide(e, mir_edit_child(e->lvs, c->metadata->lv_name, false), "_tmeta") ?:
-	    part_hide(e, data, "_tdata");
+	r = part_hide(e, mir_edit_child(e->lvs, c->metadata->lv_name, false), pool->key,
+		      "_tmeta") ?:
+	    part_hide(e, data, pool->key, "_tdata");
 	mir_edit_append(e, pool);
 	return r ?: mir_edit_filter(e, pool, of_mirror, false) ?: mir_edit_id_renew(e, pool);
 }
@@ -174,4 +183,35 @@ int thin_edit_create_pool(const char *text, const char *vg, const struct thin_po
 	return thin_edit_run(text, &(struct mir_edit){ .src.err = err, .mir = data },
 			     request->data_lv, pool_create, &(struct creation){ request, metadata },
 			     out);
+}
+
+static int metadata_swap(struct mir_edit *e, const void *arg)
+{
+	const struct mir *fresh = arg;
+	struct dm_config_node *old = mir_edit_child(e->lvs, e->mir->lv_name, false);
+	struct dm_config_node *new = mir_edit_child(e->lvs, fresh->lv_name, false);
+	const char *name = new->key;
+
+	if (fresh->len_sect < e->mir->len_sect) {
+		cm_err_set(e->src.err, "%s/%s is smaller than the pool's metadata", fresh->vg_name,
+			   name);
+		return -EINVAL;
+	}
+	/* No LV can have the name in between, because LVM reserves its suffix. */
+	return part_check(e, fresh) ?:
+	       mirror_rename(e, new, mir_src_join(&e->src, name, "_tmeta")) ?:
+	       mirror_rename(e, old, name) ?: part_hide(e, new, e->lv->key, "_tmeta") ?:
+	       (pool_part_show(e->tree, old, true) ? 0 : -ENOMEM);
+}
+
+int thin_edit_swap_metadata(const char *text, const char *vg, const char *pool_name,
+			    const char *mirror, char **out, struct cm_errmsg *err)
+{
+	THIN_POOL_AUTO *pool = NULL;
+	MIR_AUTO *fresh = NULL;
+
+	return thin_pool_from_text(text, vg, pool_name, &pool, err) ?:
+	       mir_from_text(text, vg, mirror, &fresh, err) ?:
+	       thin_edit_run(text, &(struct mir_edit){ .src.err = err, .mir = &pool->metadata },
+			     pool->name, metadata_swap, fresh, out);
 }

@@ -15,6 +15,9 @@ struct change {
 	const char *lv_name;		/* that the caller has named */
 	const struct thin_volume_request *request;
 	size_t request_count;
+	const char *const *snapshots;	/* ended by NULL */
+	const char *tag;
+	uint64_t extents;
 };
 
 int thin_edit_run(const char *text, struct mir_edit *e, const char *pool_name, mir_edit_fn *fn,
@@ -127,16 +130,27 @@ static int deletion_queue(struct mir_edit *e, uint32_t device_id)
 	return message_queue(e, setting);
 }
 
-static int transaction_end(struct mir_edit *e, const void *)
+static int transaction_end(struct mir_edit *e, const void *arg)
 {
+	const struct change *c = arg;
+	int r = 0;
+
+	for (size_t i = 0; !r && c->tag && i < c->pool->message_count; i++) {
+		const struct thin_volume *created = c->pool->message[i].created;
+
+		if (created)
+			r = mir_edit_tag_add(e, mir_edit_child(e->lvs, created->name, false),
+					     c->tag);
+	}
 	(void)mir_edit_sections_drop(mir_edit_child(e->lv, "segment1", false));
-	return 0;
+	return r;
 }
 
-int thin_edit_end_transaction(const char *text, const char *vg, const char *pool, char **out,
-			      struct cm_errmsg *err)
+int thin_edit_end_transaction(const char *text, const char *vg, const char *pool, const char *tag,
+			      char **out, struct cm_errmsg *err)
 {
-	return change_run(text, vg, transaction_end, (struct change){ .lv_name = pool }, out, err);
+	return change_run(text, vg, transaction_end, (struct change){ .lv_name = pool, .tag = tag },
+			  out, err);
 }
 
 /* ---- new volumes ---- */
@@ -228,6 +242,14 @@ static int section_add(struct mir_edit *e, const struct thin_pool *pool,
 		r = mir_edit_string_insert(e, last, "origin", new->origin);
 	if (!r && new->template_name)
 		r = mir_edit_string_insert(e, last, "external_origin", new->template_name);
+	/* Plain LVM would start a stale leg of the pool with this volume. */
+	if (!r && !request->skips_activation && mir_src_has_word(e->lv, "tags", STALE_TAG_SKIP))
+		r = mir_edit_word_set(e, lv, "flags", "ACTIVATION_SKIP", true) ?:
+		    mir_edit_tag_add(e, lv, STALE_TAG_SKIP);
+	if (!r && request->skips_autoactivation)
+		r = mir_edit_word_set(e, lv, "flags", "NOAUTOACTIVATE", true);
+	for (const char *const *tag = request->tags; !r && tag && *tag; tag++)
+		r = mir_edit_tag_add(e, lv, *tag);
 	(void)snprintf(text, sizeof(text), "create = \"%s\"", lv->key);
 	return r ?: mir_edit_id_renew(e, lv) ?: message_queue(e, text);
 }
@@ -274,8 +296,11 @@ int thin_edit_add_volumes(const char *text, const char *vg, const char *pool,
 			  struct cm_errmsg *err)
 {
 	CM_ASSERT(count);	/* A transaction without messages would never reach the device. */
-	return change_run(text, vg, volumes_add, (struct change){ NULL, pool, request, count }, out,
-			  err);
+	const struct change change = {
+		.lv_name = pool, .request = request, .request_count = count,
+	};
+
+	return change_run(text, vg, volumes_add, change, out, err);
 }
 
 /* ---- removal and rollback ---- */
@@ -329,7 +354,7 @@ int thin_edit_remove_volume(const char *text, const char *vg, const char *volume
 static int creations_abandon(struct mir_edit *e, const void *arg)
 {
 	const struct thin_pool *pool = ((const struct change *)arg)->pool;
-	int r = transaction_end(e, NULL);
+	int r = transaction_end(e, arg);
 
 	for (size_t i = 0; i < pool->message_count && !r; i++) {
 		const struct thin_message *message = &pool->message[i];
@@ -350,11 +375,11 @@ int thin_edit_abandon_creations(const char *text, const char *vg, const char *po
 			  err);
 }
 
-static int rollback_check(struct mir_edit *e, const struct change *c,
+static int rollback_check(struct mir_edit *e, const struct change *c, const char *name,
 			  const struct thin_volume *snapshot)
 {
 	if (!snapshot || !snapshot->origin)
-		return refusal(e, -EINVAL, c->lv_name, "is no snapshot of a volume in its pool");
+		return refusal(e, -EINVAL, name, "is no snapshot of a volume in its pool");
 	/* Such a snapshot would get no copy of the chunks that change. */
 	if (is_in_thick_snapshot(e, snapshot->origin->name))
 		return refusal(e, -EPERM, snapshot->origin->name, "has a thick snapshot");
@@ -366,15 +391,16 @@ static int rollback_check(struct mir_edit *e, const struct change *c,
 }
 
 /* No data moves: the origin's name gets the snapshot's device, and its old one is deleted. */
-static int roll_back(struct mir_edit *e, const void *arg)
+static int snapshot_roll_back(struct mir_edit *e, const struct change *c, const char *name)
 {
-	const struct change *c = arg;
-	const struct thin_volume *snapshot = thin_volume_find(c->pool, c->lv_name);
+	const struct thin_volume *snapshot = thin_volume_find(c->pool, name);
 	struct dm_config_node *segment;
-	int r = rollback_check(e, c, snapshot) ?: transaction_begin(e, c->pool);
+	int r = rollback_check(e, c, name, snapshot);
 
 	if (r)
 		return r;
+	if (mir_tags_have(c->snapshots, snapshot->origin->name))
+		return refusal(e, -EINVAL, name, "is a snapshot of another one that is merged");
 	segment = segment_of(e, snapshot->origin->name);
 	number_set(segment, "device_id", snapshot->device_id);
 	number_set(segment, "extent_count", snapshot->len_sect / e->src.extent_sect);
@@ -386,8 +412,42 @@ static int roll_back(struct mir_edit *e, const void *arg)
 	return r ?: users_check(e, snapshot) ?: deletion_queue(e, snapshot->origin->device_id);
 }
 
-int thin_edit_roll_back(const char *text, const char *vg, const char *snapshot, char **out,
+static int roll_back(struct mir_edit *e, const void *arg)
+{
+	const struct change *c = arg;
+	int r = transaction_begin(e, c->pool);
+
+	for (const char *const *name = c->snapshots; !r && *name; name++)
+		r = snapshot_roll_back(e, c, *name);
+	return r;
+}
+
+int thin_edit_roll_back(const char *text, const char *vg, const char *const *snapshots, char **out,
 			struct cm_errmsg *err)
 {
-	return change_run(text, vg, roll_back, (struct change){ .lv_name = snapshot }, out, err);
+	return change_run(text, vg, roll_back,
+			  (struct change){ .lv_name = *snapshots, .snapshots = snapshots }, out,
+			  err);
+}
+
+static int volume_extend(struct mir_edit *e, const void *arg)
+{
+	const struct change *c = arg;
+	const struct thin_volume *volume = thin_volume_find(c->pool, c->lv_name);
+
+	if (!volume || c->extents <= volume->len_sect / e->src.extent_sect)
+		return refusal(e, -EINVAL, c->lv_name, "is no thin volume below that size");
+	if (c->extents > UINT32_MAX)
+		return refusal(e, -EINVAL, c->lv_name, "cannot have so many extents");
+	if (is_in_thick_snapshot(e, c->lv_name))
+		return refusal(e, -EPERM, c->lv_name, "has a thick snapshot");
+	number_set(segment_of(e, c->lv_name), "extent_count", c->extents);
+	return merge_check(e, c->pool, volume);
+}
+
+int thin_edit_extend_volume(const char *text, const char *vg, const char *volume, uint64_t extents,
+			    char **out, struct cm_errmsg *err)
+{
+	return change_run(text, vg, volume_extend,
+			  (struct change){ .lv_name = volume, .extents = extents }, out, err);
 }

@@ -24,19 +24,24 @@ struct thin_pool_request {
 };
 
 /*
- * Makes an empty pool of two healthy mirrors with disk logs. They keep their UUIDs, by which their
+ * Makes an empty pool of two mirrors with disk logs. They keep their UUIDs, by which their
  * logs and witnesses know them. Before the commit, the caller must zero the first 4 KiB of the
  * metadata mirror, so that dm-thin formats it.
  */
 int thin_edit_create_pool(const char *text, const char *vg, const struct thin_pool_request *request,
 			  char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
+/* Exchanges the pool's metadata with @mirror, which keeps its name. No node may run either. */
+int thin_edit_swap_metadata(const char *text, const char *vg, const char *pool, const char *mirror,
+			    char **out, struct cm_errmsg *err) CM_MUST_CHECK;
+
 struct thin_volume_request {
 	const char *name;
 	/* A volume of the pool, for a snapshot; or a read-only mirror, for a clone; or NULL. */
 	const char *source;
 	uint64_t extents;	/* 0 means the size of the source */
-	bool is_read_only, skips_activation;
+	bool is_read_only, skips_activation, skips_autoactivation;
+	const char *const *tags;	/* ended by NULL; or NULL */
 	const char *host;	/* for lvs, like the time */
 	uint64_t time_s;
 };
@@ -45,15 +50,19 @@ struct thin_volume_request {
 int thin_edit_add_volumes(const char *text, const char *vg, const char *pool,
 			  const struct thin_volume_request *request, size_t count, char **out,
 			  struct cm_errmsg *err) CM_MUST_CHECK;
+/* This begins no transaction. It is refused unless @extents are more than the volume has. */
+int thin_edit_extend_volume(const char *text, const char *vg, const char *volume, uint64_t extents,
+			    char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 /* Its snapshots stay, without an origin. No node may have a table of it, even a standby table. */
 int thin_edit_remove_volume(const char *text, const char *vg, const char *volume, char **out,
 			    struct cm_errmsg *err) CM_MUST_CHECK;
 /*
- * The origin of @snapshot gets its data, its size and its snapshots, and @snapshot is gone. No node
- * may have a table of either. This also ends a merge that plain LVM has put off. Unlike LVM's
- * merge, it leaves the other snapshots their origin, so that they can be rolled back to as well.
+ * The origin of each snapshot gets its data, its size and its snapshots, and the snapshot is gone.
+ * The list ends with NULL, and is of one pool and of different origins. No node may have a table of
+ * any of them. This also ends a merge that plain LVM has put off. Unlike LVM's merge, it leaves the
+ * other snapshots their origin, so that they can be rolled back to as well.
  */
-int thin_edit_roll_back(const char *text, const char *vg, const char *snapshot, char **out,
+int thin_edit_roll_back(const char *text, const char *vg, const char *const *snapshots, char **out,
 			struct cm_errmsg *err) CM_MUST_CHECK;
 /*
  * Gives up the volumes that the messages create, if the pool keeps refusing those. Their deletions
@@ -61,8 +70,11 @@ int thin_edit_roll_back(const char *text, const char *vg, const char *snapshot, 
  */
 int thin_edit_abandon_creations(const char *text, const char *vg, const char *pool, char **out,
 				struct cm_errmsg *err) CM_MUST_CHECK;
-/* Drops the messages, once thin_transaction_finish() has succeeded for this very text. */
-int thin_edit_end_transaction(const char *text, const char *vg, const char *pool, char **out,
-			      struct cm_errmsg *err) CM_MUST_CHECK;
+/*
+ * Drops the messages, once thin_transaction_finish() has succeeded for this very text. The volumes
+ * that they have created get @tag, unless that is NULL.
+ */
+int thin_edit_end_transaction(const char *text, const char *vg, const char *pool, const char *tag,
+			      char **out, struct cm_errmsg *err) CM_MUST_CHECK;
 
 #endif

@@ -36,6 +36,15 @@ struct dm_config_tree *metadata_parse_head(const char *text)
 	return tree ? tree : metadata_parse(text);
 }
 
+struct dm_config_node **config_link(struct dm_config_node *parent, const char *key)
+{
+	struct dm_config_node **at = &parent->child;
+
+	while (*at && strcmp((*at)->key, key) != 0)
+		at = &(*at)->sib;
+	return at;
+}
+
 static int line_put(const char *line, void *file)
 {
 	return fprintf(file, "%s\n", line) > 0;

@@ -14,6 +14,8 @@
 struct dm_config_tree *metadata_parse(const char *text);
 /* The VG's own values and its PVs. The LVs may be left out. */
 struct dm_config_tree *metadata_parse_head(const char *text);
+/* Returns the link to the child @key of @parent, or to the NULL after its last child. */
+struct dm_config_node **config_link(struct dm_config_node *parent, const char *key);
 /* Returns the lines of @first and its later siblings, for free(), or NULL. */
 char *config_print(const struct dm_config_node *first);
 /* The same for a tree. A text that is to be committed needs the layers of store_layer.h. */

@@ -3,6 +3,7 @@
 #include "lib/metadata/mir.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/hash.h"
@@ -14,6 +15,18 @@ uint64_t mir_legs_hash(const struct mir *mir)
 	for (uint32_t i = 0; i < mir->leg_count; i++)
 		hash = cm_hash64(hash, mir->leg[i].uuid, MIR_UUID_BYTES - 1);
 	return hash ? hash : 1;		/* 0 is "no hash given" in a table line */
+}
+
+struct mir_stem mir_stem_of(const char *lv_name)
+{
+	struct mir_stem stem;
+	char *suffix;
+
+	(void)snprintf(stem.text, sizeof(stem.text), "%s", lv_name);
+	suffix = strstr(stem.text, "_tdata") ?: strstr(stem.text, "_tmeta");
+	if (suffix)
+		*suffix = '.';
+	return stem;
 }
 
 uint64_t mir_region_count(const struct mir *mir)

@@ -131,6 +131,8 @@ struct mir {
 	bool is_store, is_merging;	/* it is a snapshot, and this describes its store */
 	uint32_t chunk_sect;		/* of a store */
 	const char *top_name, *top_dm_uuid;	/* what is activated: itself, or a store's origin */
+	const char *pool_name, *pool_dm_uuid;	/* of the thin pool above it, or NULL */
+	bool is_template;		/* of thin clones in such pools */
 	/* Visible LVs that were to become its parts, or have been. Only in the middle of a change
 	 * are they wanted. */
 	uint32_t stray_count;
@@ -179,6 +181,15 @@ int mir_any_from_tree(const struct dm_config_tree *tree, const char *vg_name, co
 		      struct mir **out, struct cm_errmsg *err) CM_MUST_CHECK;
 const char *mir_name_in_tree(const struct dm_config_tree *tree, const char *vg_name,
 			     const char *lv_uuid);
+
+/*
+ * The start of the names of a mirror's temporary LVs. That is its own name, but LVM creates no LV
+ * with the suffix of a thin pool's part.
+ */
+struct mir_stem {
+	char text[MIR_DM_NAME_BYTES];
+};
+struct mir_stem mir_stem_of(const char *lv_name);
 
 /* With its snapshots, as LVM applies read_only_volume_list. */
 void mir_set_read_only(struct mir *mir);

@@ -9,12 +9,17 @@
 int mir_src_origin(struct mir_src *src, struct mir *mir)
 {
 	const struct lv_node *lv = vg_graph_find(src->graph, mir->lv_name);
-	const struct lv_node *origin = lv_origin(lv);
+	const struct lv_node *origin = lv_origin(lv), *pool = lv_pool_above(lv);
 	char uuid[MIR_UUID_BYTES];
 	const char *dm_name;
 
 	mir->top_name = mir->lv_name;
 	mir->top_dm_uuid = mir->dm_uuid;
+	mir->is_template = lv_first_clone(src->graph, lv);
+	mir->pool_name = pool ? dm_pool_strdup(src->mem, pool->name) : NULL;
+	if (pool)
+		return mir_src_uuid(src, pool->section, uuid) ?:
+		       mir_src_dm_names(src, pool->name, uuid, &dm_name, &mir->pool_dm_uuid);
 	if (lv->role != LV_ROLE_STORE)
 		return 0;
 	if (!origin) {

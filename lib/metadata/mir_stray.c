@@ -33,10 +33,11 @@ static bool has_stray_type(const struct lv_node *lv)
 
 int mir_src_strays(struct mir_src *src, struct mir *mir)
 {
-	size_t len = strlen(mir->lv_name);
+	const struct mir_stem stem = mir_stem_of(mir->lv_name);
+	size_t len = strlen(stem.text);
 
-	for (const struct lv_node *const *at = vg_graph_seek(src->graph, mir->lv_name);
-	     *at && !strncmp((*at)->name, mir->lv_name, len); at++) {
+	for (const struct lv_node *const *at = vg_graph_seek(src->graph, stem.text);
+	     *at && !strncmp((*at)->name, stem.text, len); at++) {
 		const struct lv_node *lv = *at;
 
 		if (mir->stray_count == MIR_STRAYS_MAX || !has_stray_name(lv, lv->name + len) ||

@@ -75,7 +75,7 @@ int mir_src_sub(struct mir_src *src, const char *lv_name, struct mir_sub *sub) C
 
 /* mir_origin.c: fill mir->snapshot. Errors as mir_src_sub(). */
 int mir_src_snapshots(struct mir_src *src, struct mir *mir) CM_MUST_CHECK;
-/* mir_origin.c: finds out whether @mir is a store. */
+/* mir_origin.c: finds out whether @mir is a store, or a part of a thin pool. */
 int mir_src_origin(struct mir_src *src, struct mir *mir) CM_MUST_CHECK;
 /* mir_text.c: all of the zeroed @mir, in src->mem. */
 int mir_src_fill(struct mir_src *src, const char *lv_name, struct mir *mir) CM_MUST_CHECK;

@@ -14,6 +14,7 @@
 #include "lib/lvm/archive.h"
 #include "lib/lvm/lvm_config.h"
 #include "lib/metadata/metadata_parse.h"
+#include "lib/metadata/pool_layer.h"
 #include "lib/metadata/pv_rank.h"
 #include "lib/metadata/shadow_command.h"
 #include "lib/metadata/shadow_text.h"
@@ -58,18 +59,23 @@ static bool may_extend(const char *command)
 	return !strcmp(command, "lvextend") || !strcmp(command, "lvresize");
 }
 
-/* The LV that the command names, if it is in the list @stores. */
-static const char *store_among(const char *stores, const char *const *word, size_t count)
+/* The name of the LV that the command names first, or "". */
+static const char *lv_named(const char *const *word, size_t count)
 {
-	char name[MIR_DM_NAME_BYTES + 2];
 	size_t i = 1;
 
 	while (i < count && *word[i] == '-')
 		i++;
-	if (!stores || i == count)
-		return NULL;
-	(void)snprintf(name, sizeof(name), "/%s/", basename(word[i]));
-	return strstr(stores, name) ? basename(word[i]) : NULL;
+	return i < count ? basename(word[i]) : "";
+}
+
+/* That LV, if it is in the list @stores. */
+static const char *store_among(const char *stores, const char *const *word, size_t count)
+{
+	char name[MIR_DM_NAME_BYTES + 2];
+
+	(void)snprintf(name, sizeof(name), "/%s/", lv_named(word, count));
+	return stores && strstr(stores, name) ? lv_named(word, count) : NULL;
 }
 
 /* LVM refuses that, although the origin may be written for long before the merge starts. */
@@ -79,10 +85,14 @@ static const char *merging_store_extended(const struct vgtext_pvs *pvs, const ch
 	return strcmp(*word, "lvextend") != 0 ? NULL : store_among(pvs->merging, word, count);
 }
 
-/* Of a mirrored store, LVM would change the linear LV on top. */
-static bool reshapes_store(const struct vgtext_pvs *pvs, const char *const *word, size_t count)
+/* Of a mirrored store, LVM would resize the linear LV on top. It changes no mirror of a pool. */
+static bool changes_below_layer(const struct vgtext_pvs *pvs, const char *const *word, size_t count)
 {
-	return pvs && (may_extend(*word) || !strcmp(*word, "lvreduce")) &&
+	bool resizes = may_extend(*word) || !strcmp(*word, "lvreduce");
+
+	if (pool_layer_may_cover(lv_named(word, count)))
+		return pvs && (resizes || !strcmp(*word, "lvchange"));
+	return pvs && resizes &&
 	       (store_among(pvs->layered, word, count) || merging_store_extended(pvs, word, count));
 }
 
@@ -106,8 +116,8 @@ bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *const *word, 
 		is_refused |= !strcmp(*word, refused[i]);
 	for (uint32_t i = 0; pvs && i < pvs->count; i++)
 		is_partial |= !vgtext_pv_is_in_service(&pvs->pv[i]);
-	return (is_refused && is_partial) || shadow.supposed || reshapes_store(pvs, word, count) ||
-	       lifts_lv_limit(pvs, word, count);
+	return (is_refused && is_partial) || shadow.supposed ||
+	       changes_below_layer(pvs, word, count) || lifts_lv_limit(pvs, word, count);
 }
 
 void shadow_vg_select(const char *vg_name, const struct vgtext_pvs *pvs)
@@ -431,28 +441,34 @@ static int change_shadow(struct run *run, struct cm_errmsg *err)
 	return r;
 }
 
-static char *store_text(const struct run *run, const char *text, bool is_real)
+/* Returns @text without the layer, or with it again if the @original that had it is given. */
+static char *layer_text(const struct run *run, const char *text, const char *original)
 {
+	const char *lv = lv_named(run->command.word, run->command.count);
 	const char *merging = merging_store_extended(shadow.real, run->command.word,
 						     run->command.count);
-	CONFIG_AUTO *tree = metadata_parse(text);
+	CONFIG_AUTO *tree = NULL;
 
+	if (pool_layer_may_cover(lv))
+		return original ? pool_layer_restore(text, original, shadow.vg_name, lv) :
+				  pool_layer_remove(text, shadow.vg_name, lv);
+	tree = metadata_parse(text);
 	if (!tree)
 		return NULL;
 	if (merging)
-		store_merge_set(tree, merging, is_real);
-	return metadata_print(tree, is_real);
+		store_merge_set(tree, merging, original);
+	return metadata_print(tree, original);
 }
 
-/* The command sees the store without layer or merge. LVM then validates and formats the result. */
-static int change_store(struct run *run, struct cm_errmsg *err)
+/* The command sees the LV without layer or merge. LVM then validates and formats the result. */
+static int change_below_layer(struct run *run, struct cm_errmsg *err)
 {
 	const char *const word[] = { "vgcfgrestore", "--yes", "--force", "--file=",
 				     shadow.vg_name };
 	struct run again = *run;
 	int r;
 
-	run->before = store_text(run, again.before, false);
+	run->before = layer_text(run, again.before, NULL);
 	cm_err_set(err, "out of memory");
 	r = run->before ? change_shadow(run, err) : -ENOMEM;
 	free(run->before);
@@ -462,7 +478,7 @@ static int change_store(struct run *run, struct cm_errmsg *err)
 	again.command.word = word;
 	again.command.count = CM_ARRAY_COUNT(word);
 	again.command.is_silent = true;
-	r = restore(&again, store_text(run, run->after, true), err);
+	r = restore(&again, layer_text(run, run->after, again.before), err);
 	free(run->after);
 	run->after = again.after;
 	return r;
@@ -488,8 +504,8 @@ int shadow_vg_exec(const char *const *word, size_t count, lvm_message_fn *messag
 	if (!r)
 		r = disks_open(run.before, err);
 	if (!r)
-		r = reshapes_store(shadow.real, word, count) ? change_store(&run, err) :
-							       change_shadow(&run, err);
+		r = changes_below_layer(shadow.real, word, count) ? change_below_layer(&run, err) :
+								    change_shadow(&run, err);
 	if (!r && run.after && !is_test)
 		r = commit(&run, message, err);
 	if (is_test && run.command.drops_test)

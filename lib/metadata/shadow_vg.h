@@ -20,7 +20,7 @@
 
 /*
  * Tells whether LVM would refuse the command for a missing PV, count a new leg or log toward the
- * VG's limit of LVs, or mistake a mirrored store for a linear LV.
+ * VG's limit of LVs, mistake a mirrored store for a linear LV, or need a thin pool to be active.
  */
 bool shadow_vg_is_needed(const struct vgtext_pvs *pvs, const char *const *word, size_t count);
 

@@ -15,17 +15,17 @@ struct snapshot_set_tags snapshot_set_tags(const char *vg, const char *name, uin
 }
 
 /* A snapshot that was split off its origin keeps its tags. */
-static bool is_member(const struct lv_node *lv, const char *id)
+static bool is_member(const struct vg_model *model, const struct lv_node *lv, const char *id)
 {
 	const char *own = lv_tag_suffix(lv, SNAPSHOT_SET_TAG);
 
-	return own && !strcmp(own, id) && lv_origin(lv);
+	return own && !strcmp(own, id) && lv_any_origin(model->graph, lv);
 }
 
 bool snapshot_set_holds(const struct vg_model *model, const struct snapshot_set *set,
 			const char *lv)
 {
-	return is_member(vg_model_lv(model, lv), set->id);
+	return is_member(model, vg_model_lv(model, lv), set->id);
 }
 
 bool snapshot_set_exists(const struct vg_model *model, const char *name)
@@ -44,11 +44,11 @@ bool snapshot_set_find(const struct vg_model *model, const char *lv, struct snap
 	const char *id = lv_tag_suffix(node, SNAPSHOT_SET_TAG);
 	const char *size = lv_tag_suffix(node, SNAPSHOT_SET_SIZE_TAG);
 
-	if (!id || strlen(id) >= sizeof(set->id) || !is_member(node, id))
+	if (!id || strlen(id) >= sizeof(set->id) || !is_member(model, node, id))
 		return false;
 	*set = (struct snapshot_set){ .size = size ? (uint32_t)strtoul(size, NULL, 10) : 0 };
 	(void)snprintf(set->id, sizeof(set->id), "%s", id);
 	for_each_lv(other, model->graph)
-		set->count += is_member(other, id);
+		set->count += is_member(model, other, id);
 	return true;
 }

@@ -5,22 +5,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/metadata/metadata_parse.h"
 #include "lib/metadata/move.h"
 
 #define NAME_BYTES (MIR_DM_NAME_BYTES + sizeof(STORE_LAYER_SUFFIX))
 
 typedef bool store_fn(struct dm_config_tree *tree, struct dm_config_node *lvs,
 		      struct dm_config_node *store, const char *layer);
-
-/* The link to the child @key, or the NULL at the end. */
-static struct dm_config_node **link_to(struct dm_config_node *parent, const char *key)
-{
-	struct dm_config_node **at = &parent->child;
-
-	while (*at && strcmp((*at)->key, key) != 0)
-		at = &(*at)->sib;
-	return at;
-}
 
 static bool is_only(const struct dm_config_node *lv, const char *type)
 {
@@ -30,7 +21,8 @@ static bool is_only(const struct dm_config_node *lv, const char *type)
 
 static void segments_swap(struct dm_config_node *lv, struct dm_config_node *other)
 {
-	struct dm_config_node *a = *link_to(lv, "segment1"), *b = *link_to(other, "segment1");
+	struct dm_config_node *a = *config_link(lv, "segment1");
+	struct dm_config_node *b = *config_link(other, "segment1");
 	struct dm_config_node *values = a ? a->child : NULL;
 
 	if (!a || !b)
@@ -43,9 +35,9 @@ static void segments_swap(struct dm_config_node *lv, struct dm_config_node *othe
 		values->parent = b;
 }
 
-static bool visible_set(struct dm_config_tree *tree, struct dm_config_node *lv, bool is_visible)
+bool lv_section_show(struct dm_config_tree *tree, struct dm_config_node *lv, bool is_visible)
 {
-	struct dm_config_node *status = *link_to(lv, "status");
+	struct dm_config_node *status = *config_link(lv, "status");
 	struct dm_config_value **at = status && status->v ? &status->v->next : NULL;
 
 	while (at && *at && ((*at)->type != DM_CFG_STRING || strcmp((*at)->v.str, "VISIBLE") != 0))
@@ -66,12 +58,12 @@ static bool layer_remove(struct dm_config_tree *tree, struct dm_config_node *lvs
 
 	if (!seg || !is_only(store, "striped") || !mir_src_has_word(seg, "stripes", layer))
 		return true;
-	at = link_to(lvs, layer);
+	at = config_link(lvs, layer);
 	if (!*at || !is_only(*at, "mirror"))
 		return true;
 	segments_swap(store, *at);
 	*at = (*at)->sib;
-	return visible_set(tree, store, true);
+	return lv_section_show(tree, store, true);
 }
 
 /* Its id follows from the snapshot's, so it is the same after every edit. */
@@ -83,7 +75,7 @@ static bool layer_insert(struct dm_config_tree *tree, struct dm_config_node *lvs
 	char text[1024];
 
 	if (!is_only(store, "mirror"))
-		return visible_set(tree, store, false);
+		return lv_section_show(tree, store, false);
 	(void)snprintf(text, sizeof(text), "lv { id=\"cmstor%.32s\" status=[\"READ\", \"WRITE\"] "
 		       "flags=[] segment_count=1 segment1 { start_extent=0 extent_count=%" PRId64
 		       " type=\"striped\" stripe_count=1 stripes=[\"%s\", 0] } }",
@@ -101,17 +93,17 @@ static bool layer_insert(struct dm_config_tree *tree, struct dm_config_node *lvs
 	lv->sib = store->sib;
 	store->sib = lv;
 	segments_swap(store, lv);
-	return lv->key && visible_set(tree, store, false);
+	return lv->key && lv_section_show(tree, store, false);
 }
 
 static bool stores_each(struct dm_config_tree *tree, store_fn *fn)
 {
 	for (struct dm_config_node *vg = tree->root; vg; vg = vg->sib) {
-		struct dm_config_node *lvs = *link_to(vg, "logical_volumes");
+		struct dm_config_node *lvs = *config_link(vg, "logical_volumes");
 
 		for (struct dm_config_node *lv = lvs ? lvs->child : NULL; lv; lv = lv->sib) {
 			const char *name = lv_section_store(lv);
-			struct dm_config_node *store = name ? *link_to(lvs, name) : NULL;
+			struct dm_config_node *store = name ? *config_link(lvs, name) : NULL;
 			char layer[NAME_BYTES];
 
 			if (!store)
@@ -203,11 +195,12 @@ void store_merge_set(struct dm_config_tree *tree, const char *name, bool is_merg
 	static const char *const key[] = { "cow_store", "merging_store" };
 
 	for (struct dm_config_node *vg = tree->root; vg; vg = vg->sib) {
-		struct dm_config_node *lvs = *link_to(vg, "logical_volumes");
+		struct dm_config_node *lvs = *config_link(vg, "logical_volumes");
 
 		for (struct dm_config_node *lv = lvs ? lvs->child : NULL; lv; lv = lv->sib) {
-			struct dm_config_node *seg = *link_to(lv, "segment1");
-			struct dm_config_node *link = seg ? *link_to(seg, key[!is_merging]) : NULL;
+			struct dm_config_node *seg = *config_link(lv, "segment1");
+			struct dm_config_node *link =
+				seg ? *config_link(seg, key[!is_merging]) : NULL;
 
 			if (link && !strcmp(dm_config_find_str(link, link->key, ""), name))
 				link->key = key[is_merging];

@@ -15,6 +15,8 @@
 /* From the form on disk, and back. Both return false for lack of memory. */
 bool store_layers_remove(struct dm_config_tree *tree);
 bool store_layers_insert(struct dm_config_tree *tree);
+/* Sets or clears the flag VISIBLE of an LV, with the same result. */
+bool lv_section_show(struct dm_config_tree *tree, struct dm_config_node *lv, bool is_visible);
 
 /* In a parsed tree: is @lv the hidden mirror of a snapshot that LVM has removed? */
 bool store_layer_is_orphan(const struct mir_src *src, const struct dm_config_node *lv);

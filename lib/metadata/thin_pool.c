@@ -33,6 +33,14 @@ const struct thin_volume *thin_volume_find(const struct thin_pool *pool, const c
 	return NULL;
 }
 
+const struct thin_volume *thin_volume_find_uuid(const struct thin_pool *pool, const char *dm_uuid)
+{
+	for (size_t i = 0; i < pool->volume_count; i++)
+		if (!strcmp(pool->volume[i].dm_uuid, dm_uuid))
+			return &pool->volume[i];
+	return NULL;
+}
+
 void thin_pool_cleanup(struct thin_pool **pool)
 {
 	if (*pool)
@@ -66,8 +74,11 @@ static int names_read(struct mir_src *src, const struct lv_node *lv, const char 
 static int volume_read(struct mir_src *src, const struct lv_node *lv, struct thin_volume *volume)
 {
 	const char *template_name = word_of(lv, "external_origin");
+	const struct lv_node *template = vg_graph_find(src->graph, template_name);
+	const char *template_dm_name;
 	uint64_t extents, id;
 	int r = names_read(src, lv, &volume->name, &volume->dm_name, &volume->dm_uuid) ?:
+		mir_src_uuid(src, lv->section, volume->uuid) ?:
 		mir_src_u64(src, lv->segment, "extent_count", &extents) ?:
 		mir_src_u64(src, lv->segment, "device_id", &id);
 
@@ -80,10 +91,10 @@ static int volume_read(struct mir_src *src, const struct lv_node *lv, struct thi
 	volume->is_read_only = !mir_src_is_writable(lv->section);
 	if (!*template_name)
 		return 0;
-	if (!mir_src_lv(src, template_name) || mir_src_is_writable(mir_src_lv(src, template_name)))
+	if (!template || mir_src_is_writable(template->section))
 		return damage(src, lv->name, "an external origin that is missing or writable");
-	volume->template_name = dm_pool_strdup(src->mem, template_name);
-	return volume->template_name ? 0 : -ENOMEM;
+	return names_read(src, template, &volume->template_name, &template_dm_name,
+			  &volume->template_dm_uuid);
 }
 
 static int origin_link(struct mir_src *src, const struct thin_pool *pool,

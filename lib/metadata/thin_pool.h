@@ -20,11 +20,12 @@ enum thin_discards { THIN_DISCARDS_IGNORE, THIN_DISCARDS_NO_PASSDOWN, THIN_DISCA
 
 struct thin_volume {
 	const char *name, *dm_name, *dm_uuid;
+	char uuid[MIR_UUID_BYTES];
 	uint64_t len_sect;
 	uint32_t device_id;
 	bool is_read_only;
 	const struct thin_volume *origin;	/* of a snapshot, while that exists; else NULL */
-	const char *template_name;		/* LVM's external origin, or NULL */
+	const char *template_name, *template_dm_uuid;	/* LVM's external origin, or NULL */
 	/* It replaces its origin at the next activation of that. */
 	bool is_merging;
 };
@@ -66,6 +67,7 @@ void thin_pool_cleanup(struct thin_pool **pool);
 
 /* Returns NULL if the pool has no such volume. */
 const struct thin_volume *thin_volume_find(const struct thin_pool *pool, const char *name);
+const struct thin_volume *thin_volume_find_uuid(const struct thin_pool *pool, const char *dm_uuid);
 
 bool thin_chunk_is_valid(uint64_t chunk_sect);
 /* Returns the word of the metadata, and of --discards. */

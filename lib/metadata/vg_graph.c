@@ -177,6 +177,8 @@ static bool graph_fill(struct vg_graph *graph, struct dm_pool *mem)
 		return false;
 	for (size_t i = 0; i < graph->count; i++)
 		links_follow(graph, &graph->lv[i]);
+	for (size_t i = 0; i < graph->count; i++)
+		graph->lv[i].has_visible_flag |= lv_pool_above(&graph->lv[i]) != NULL;
 	return true;
 }
 
@@ -234,9 +236,44 @@ const struct lv_node *lv_origin(const struct lv_node *lv)
 	return lv && lv->role == LV_ROLE_STORE ? lv->parent->parent : NULL;
 }
 
+const struct lv_node *lv_any_origin(const struct vg_graph *graph, const struct lv_node *lv)
+{
+	if (lv && lv->type == &lv_type_thin)
+		return vg_graph_find(graph, string_of(lv->segment, "origin"));
+	return lv_origin(lv);
+}
+
 bool lv_is_merging(const struct lv_node *lv)
 {
 	return lv && lv->role == LV_ROLE_STORE && *string_of(lv->parent->segment, "merging_store");
+}
+
+const struct lv_node *lv_pool_above(const struct lv_node *lv)
+{
+	return lv && lv->type == &lv_type_mirror && lv->parent &&
+	       lv->parent->type == &lv_type_thin_pool ? lv->parent : NULL;
+}
+
+const struct lv_node *lv_clustered_pool(const struct vg_graph *graph, const struct lv_node *lv)
+{
+	const struct lv_node *first;
+
+	if (lv && lv->type == &lv_type_thin)
+		lv = vg_graph_find(graph, string_of(lv->segment, "thin_pool"));
+	first = lv_child(lv, LV_ROLE_PART);
+	return lv_pool_above(first) ? lv_pool_above(lv_child_next(first)) : NULL;
+}
+
+const struct lv_node *lv_first_clone(const struct vg_graph *graph, const struct lv_node *lv)
+{
+	if (!lv)
+		return NULL;
+	for_each_lv(other, graph)
+		if (other->type == &lv_type_thin &&
+		    !strcmp(string_of(other->segment, "external_origin"), lv->name) &&
+		    lv_clustered_pool(graph, other))
+			return other;
+	return NULL;
 }
 
 const struct lv_node *lv_store_next(const struct lv_node *origin, const struct lv_node *store)

@@ -18,7 +18,10 @@ struct lv_node {
 	const struct dm_config_node *section;
 	const struct dm_config_node *segment;	/* the first, or NULL */
 	const struct lv_type *type;		/* of that segment */
-	/* LVM sets this flag on the LV that ties a store to its origin, and not on the store. */
+	/*
+	 * LVM sets this flag on the LV that ties a store to its origin, and not on the store. The
+	 * mirror of a thin pool lacks it in the text, but has it here: it is run as any other.
+	 */
 	bool has_visible_flag;
 	enum lv_role role;
 	struct lv_node *parent, *first_child, *next_sibling;	/* children are in text order */
@@ -57,8 +60,17 @@ bool lv_is_named(const struct lv_node *lv);
 const struct lv_node *lv_owner(const struct lv_node *lv);
 /* The origin if @lv is a snapshot's store, and otherwise NULL. */
 const struct lv_node *lv_origin(const struct lv_node *lv);
+/* The same, or the origin of a thin snapshot. */
+const struct lv_node *lv_any_origin(const struct vg_graph *graph, const struct lv_node *lv);
 /* Is it a store that is being merged, or is to be merged at the next activation? */
 bool lv_is_merging(const struct lv_node *lv);
+
+/* The thin pool if @lv is the mirror with its data or metadata, and otherwise NULL. */
+const struct lv_node *lv_pool_above(const struct lv_node *lv);
+/* If @lv is a thin pool on two mirrors, or a volume of one, returns that pool; otherwise NULL. */
+const struct lv_node *lv_clustered_pool(const struct vg_graph *graph, const struct lv_node *lv);
+/* Returns a volume of such a pool that has @lv as its template, or NULL. */
+const struct lv_node *lv_first_clone(const struct vg_graph *graph, const struct lv_node *lv);
 
 /* Visits the stores of the snapshots of @origin. */
 const struct lv_node *lv_store_next(const struct lv_node *origin, const struct lv_node *store);

@@ -136,6 +136,8 @@ void redundancy_parse(char *text, redundancy_fn *fn, void *ctx)
 		if (sscanf(line, "%127s %127s %38s %38s %31s %3[0-9] %n", lv.vg, lv.lv, vg_uuid,
 			   lv_uuid, type, stripes, &tags_at) != 6)
 			continue;
+		if (*lv.lv == '[')	/* the hidden mirror of a thin pool */
+			(void)sscanf(line, "%*s [%127[^]]", lv.lv);
 		lv.legs = leg_count(type, stripes);
 		uuid_append(&lv, vg_uuid);
 		uuid_append(&lv, lv_uuid);
@@ -150,8 +152,8 @@ int redundancy_each(redundancy_fn *fn, void *ctx, struct cm_errmsg *err)
 {
 	static const char config[] = LVM_READONLY_CONFIG("list_item_separator = \",\" ");
 	static const char *const argv[] = {
-		"lvm", "lvs", "--readonly", "--shared", "--noheadings", "--reportformat", "basic",
-		"--separator", " ", "--config", config,
+		"lvm", "lvs", "--readonly", "--shared", "--all", "--noheadings", "--reportformat",
+		"basic", "--separator", " ", "--config", config,
 		"-o", "vg_name,lv_name,vg_uuid,lv_uuid,segtype,stripes,lv_tags", NULL,
 	};
 	char *out = NULL;

@@ -35,6 +35,7 @@ struct planner {
 	struct stale_plan *plan;
 	struct stale_step **tail;
 	struct pv_use *use;		/* in the order of in->pvs */
+	const char *stale_lvs;		/* "/NAME/NAME/" for those that will have a stale mark */
 	bool is_rebuilding;
 	int error;
 };
@@ -287,6 +288,17 @@ static bool has_stale_store(struct planner *p, const struct mir *mir)
 	return false;
 }
 
+/* Appends to @options what sets or clears the flag that keeps plain LVM from activating @lv. */
+static const char *skip_options(struct planner *p, const struct dm_config_node *lv, bool skips,
+				const char *options)
+{
+	if (skips && !mir_src_has_word(lv, "flags", "ACTIVATION_SKIP"))
+		return format(p, "%s\t-ky\t--addtag=" STALE_TAG_SKIP, options);
+	if (!skips && has_tag(p, lv, STALE_TAG_SKIP, ""))
+		return format(p, "%s\t-kn\t--deltag=" STALE_TAG_SKIP, options);
+	return options;
+}
+
 /* The marks that only a core log needs. */
 static const char *core_options(struct planner *p, const struct mir *mir,
 				const struct stale_mirror *running)
@@ -305,8 +317,8 @@ static const char *core_options(struct planner *p, const struct mir *mir,
 static void lv_change(struct planner *p, const struct mir *mir, const struct dm_config_node *lv,
 		      const char *stale, const char *options)
 {
-	/* Plain LVM activates a store with its origin, whatever its own flag says. */
-	bool skips = (*stale && !mir->is_store) || has_stale_store(p, mir);
+	/* Plain LVM activates a store or a pool's mirror with another LV, despite its flag. */
+	bool skips = (*stale && !mir->is_store && !mir->pool_dm_uuid) || has_stale_store(p, mir);
 	const char *news = *stale || skips ?
 		"recorded a stale leg in the metadata; plain LVM will not activate the LV" :
 		*options ? "recorded that the destination of its move has failed" :
@@ -334,10 +346,9 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 						 uuid);
 		}
 	}
-	if (skips && !mir_src_has_word(lv, "flags", "ACTIVATION_SKIP"))
-		options = format(p, "%s\t-ky\t--addtag=" STALE_TAG_SKIP, options);
-	if (!skips && has_tag(p, lv, STALE_TAG_SKIP, ""))
-		options = format(p, "%s\t-kn\t--deltag=" STALE_TAG_SKIP, options);
+	options = skip_options(p, lv, skips, options);
+	if (*stale)
+		p->stale_lvs = format(p, "%s%s/", p->stale_lvs, lv->key);
 	p->plan->leaves_marks |= *stale != '\0';
 	if (!*options)
 		return;
@@ -346,7 +357,7 @@ static void lv_change(struct planner *p, const struct mir *mir, const struct dm_
 	if (!step)
 		return;
 	step->lv = format(p, "%s", lv->key);
-	step->is_hidden = mir->is_merging;
+	step->is_hidden = mir->is_merging || mir->pool_dm_uuid;
 }
 
 /* Before the origin's marks, which start its healing and so end the evidence. */
@@ -382,6 +393,8 @@ static void lv_plan(struct planner *p, const struct lv_node *node)
 	struct mir *mir;
 	int r;
 
+	if (lv_clustered_pool(p->src.graph, node))
+		return;
 	for (const struct dm_config_value *tag = mir_src_list(lv, "tags"); tag; tag = tag->next)
 		is_marked |= tagged_leg(tag) != NULL;
 	if (!is_marked && !may_add && !may_be_old && !lv_mirrored_store_next(node, NULL) &&
@@ -406,6 +419,36 @@ static void lv_plan(struct planner *p, const struct lv_node *node)
 		lv_change(p, mir, lv, stale_by_tags(p, mir, lv, rollback.legs ?:
 						    may_add ? p->in->unvouched(mir) : 0), "");
 	mir_free(mir);
+}
+
+static bool is_planned_stale(struct planner *p, const char *name)
+{
+	return strstr(p->stale_lvs, format(p, "/%s/", name));
+}
+
+/* Plain LVM would start the mirrors below a thin pool or volume from their first legs. */
+static void thin_plan(struct planner *p, const struct lv_node *node)
+{
+	const struct lv_node *pool = lv_clustered_pool(p->src.graph, node);
+	const char *vg = p->in->vg_name, *options;
+	struct stale_step *step;
+	bool skips;
+
+	if (!pool)
+		return;
+	skips = is_planned_stale(p, dm_config_find_str(node->segment->child, "external_origin",
+						       ""));
+	for_each_lv_child(part, pool, LV_ROLE_PART)
+		skips |= is_planned_stale(p, part->name);
+	options = skip_options(p, node->section, skips, "");
+	if (!*options)
+		return;
+	step = step_add(p, format(p, "lvchange%s\t%s/%s", options, vg, node->name),
+			format(p, "%s/%s: plain LVM %s", vg, node->name, skips ?
+			       "will not activate it while a mirror below it has a stale leg" :
+			       "may activate it again"));
+	if (step)
+		step->lv = format(p, "%s", node->name);
 }
 
 /* ---- PVs ---- */
@@ -515,6 +558,7 @@ static void vg_plan(struct planner *p)
 {
 	const char *lock_args = dm_config_find_str(p->src.vg->child, "lock_args", NULL);
 
+	p->stale_lvs = "/";
 	p->plan->lock_args = lock_args ? format(p, "%s", lock_args) : NULL;
 	for_each_lv(lv, p->src.graph) {
 		if (p->error)
@@ -522,6 +566,8 @@ static void vg_plan(struct planner *p)
 		areas_count(p, lv->section);
 		lv_plan(p, lv);
 	}
+	for_each_lv(lv, p->src.graph)
+		thin_plan(p, lv);
 	rollbacks_end(p);
 	pvs_restore(p);
 	p->plan->only_recommits = !p->plan->first && p->in->has_torn_commit;

@@ -29,6 +29,7 @@ void vg_policy_add_tag(struct vg_policy *policy, const char *tag)
 	seconds_add(&policy->io_deadline_s, tag, POLICY_TAG_DEADLINE, POLICY_DEADLINE_MIN_S);
 	policy->may_have_holds |= !strncmp(tag, POLICY_TAG_DEADLINE, strlen(POLICY_TAG_DEADLINE));
 	policy->skips_snapshots |= !strcmp(tag, POLICY_TAG_SNAPSHOTS "no");
+	policy->is_thin |= !strcmp(tag, POLICY_TAG_THIN "yes");
 	policy->is_local |= !strcmp(tag, POLICY_TAG_LOCAL);
 	if (strncmp(tag, POLICY_TAG_MIRRORS, len) != 0 || strlen(tag) != len + 1)
 		return;

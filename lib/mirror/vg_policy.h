@@ -21,6 +21,8 @@
 #define POLICY_TAG_SNAPSHOTS	"cmirror_snapshot_mirrors="	/* then yes or no */
 #define POLICY_SNAPSHOT_ADVICE	"Snapshots take less room with: cmirrorctl policy %s " \
 				"--snapshot-mirrors no"
+#define POLICY_TAG_THIN		"cmirror_thin="	/* then yes */
+#define POLICY_TAG_POOL		"cmirror_own_pool"	/* on the data of a pool that it has made */
 #define POLICY_TAG_COPY		"cmirror_copy_buffers="	/* then yes or no; also of an LV */
 #define POLICY_TAG_FENCE	"cmirror_fence_after="	/* then seconds */
 #define POLICY_FENCE_MIN_S	20U
@@ -35,6 +37,7 @@ struct vg_policy {
 	uint32_t fence_after_s;	/* for a node that is cut off from the storage; 0 = never */
 	uint32_t io_deadline_s;	/* then a leg that hangs is dropped; 0 = never */
 	bool skips_snapshots;	/* they are mirrored only with -m */
+	bool is_thin;		/* a new LV is a thin volume in a pool of its own */
 	bool may_have_holds;	/* it has a deadline, or has had one */
 };
 

@@ -179,7 +179,7 @@ static bool lv_add(struct scan *s, const struct lv_node *node)
 		lv.state = POLICY_SNAPSHOT;
 		lv.needs_mirror = store_needs_mirror(s, node);
 	} else if (!node->segment || !lv_is_named(node) || lv_has_tag(node, MIR_TAG_NEW) ||
-		   strstr(node->name, MOVE_SUFFIX)) {
+		   strstr(node->name, MOVE_SUFFIX) || lv_clustered_pool(s->src.graph, node)) {
 		return true;
 	} else if (node->type == &lv_type_linear || lv_has_tag(node, MOVE_TAG_PLAIN)) {
 		lv.state = POLICY_UNMIRRORED;

@@ -185,6 +185,10 @@ static const struct {
 	ROW(SNAPSHOT_UNKNOWN, "snapshot-unknown", CRITICAL, FAULT,
 	    "systemctl restart csnapd"),
 	ROW(SNAPSHOT_SUSPECT, "snapshot-suspect", CRITICAL, FAULT, OF_ALARM),
+	ROW(POOL_SPACE, "pool-space", WARNING, FAULT, OF_ALARM),
+	ROW(POOL_FULL, "pool-full", CRITICAL, FAULT, OF_ALARM),
+	ROW(POOL_CONTENDED, "pool-contended", WARNING, FAULT, OF_ALARM),
+	ROW(POOL_FAILED, "pool-failed", CRITICAL, FAULT, OF_ALARM),
 	ROW(EXCLUSIVE_ONLY, "exclusive-only", WARNING, RISK,
 	    "{name}; if it need not migrate: lvchange --addtag cmirror_accept=exclusive-only {lv}"),
 

@@ -19,8 +19,8 @@ cd "$dir" || exit 1
 printf '#!/bin/sh\nexec "%s" "$@"\n' "$CM_TOP_SRCDIR/scripts/kernel-tree" > scripts/kernel-tree
 chmod +x scripts/kernel-tree
 echo 'obj-m := mirror/new.o' > kmod/Kbuild
-mkdir -p kmod/{compat,guard,mirror,shared,snapshot,uapi} test/build build
-touch kmod/compat/probe.sh kmod/{guard,mirror,shared,snapshot,uapi}/old.h
+mkdir -p kmod/{compat,guard,mirror,pool,shared,snapshot,uapi} test/build build
+touch kmod/compat/probe.sh kmod/{guard,mirror,pool,shared,snapshot,uapi}/old.h
 printf '#!/bin/sh\ncd /tmp\n' > test/old.sh
 find . -type f -printf '%P\n' > scripts/lib/lint-exempt
 

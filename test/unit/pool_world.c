@@ -133,7 +133,7 @@ static void io_serve(struct pool_node *n, struct volume *v)
 static void volume_run(struct pool_node *n, struct volume *v)
 {
 	if (has_come(&v->event_at_ms) && n->has_daemon) {
-		ownership_io_seen(&n->core);
+		ownership_changed(&n->core);
 		n->has_event = true;
 	}
 	if (v->io == IO_NONE && n->writes && !world_random(0, 3)) {

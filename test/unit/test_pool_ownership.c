@@ -129,6 +129,21 @@ static void test_pool_stays(void)
 	OK(!world.violation && b->starts, "until that has ended");
 }
 
+static void test_pinned_pool_that_cannot_run(void)
+{
+	guest_start();
+	node_pin(a, true);
+	world_run(100);
+	a->failing_steps = 1U << POOL_RUN;
+	ownership_changed(&a->core);
+	b->writes = true;
+	world_run(10000);
+	OK(a->has_pool && !b->starts, "a change keeps its pool even if a reload fails");
+	node_pin(a, false);
+	world_run(3000);
+	OK(b->starts, "which moves on afterwards");
+}
+
 /* Mends one fault of @n, or all of them in several calls. */
 static void node_mend(struct pool_node *n)
 {
@@ -238,6 +253,7 @@ int main(int argc, char **argv)
 	test_failing_node(POOL_RUN, "run the volumes");
 	test_failed_commit();
 	test_pool_stays();
+	test_pinned_pool_that_cannot_run();
 	test_random_runs(argc > 2 ? strtoull(argv[2], NULL, 10) : 1,
 			 argc > 1 ? strtoull(argv[1], NULL, 10) : SEEDS);
 	return tap_done();

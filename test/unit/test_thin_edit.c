@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "lib/edit/thin_edit.h"
+#include "lib/metadata/pool_layer.h"
 #include "lib/metadata/thin_transaction.h"
 #include "lib/metadata/vg_model.h"
 #include "test/lib/random.h"
@@ -73,7 +74,7 @@ static int add_queued(const char *name, const char *source, uint64_t extents)
 
 static int end(void)
 {
-	return kept(thin_edit_end_transaction(text, VG, "m", &edited, &err));
+	return kept(thin_edit_end_transaction(text, VG, "m", NULL, &edited, &err));
 }
 
 static int add(const char *name, const char *source, uint64_t extents)
@@ -88,7 +89,7 @@ static int remove_queued(const char *name)
 
 static int roll_back_queued(const char *name)
 {
-	return kept(thin_edit_roll_back(text, VG, name, &edited, &err));
+	return kept(thin_edit_roll_back(text, VG, (const char *[]){ name, NULL }, &edited, &err));
 }
 
 static void pool_load(void)
@@ -167,9 +168,7 @@ static void test_creation_refusals(void)
 	refused(pool_create("m", "c-1", 128), -EPERM, "read-only");
 	replace("flags = []\n\t\t\tcreation", "flags = [\"WRITE_LOCKED\"]\ncreation");
 	refused(pool_create("c-1", "ns", 128), -EPERM, "core log");
-	replace("\"web\"", "\"cmirror_stale_x\"");
-	refused(pool_create("m", "ns", 128), -EPERM, "stale leg");
-	replace("cmirror_stale_x", MIR_TAG_NEW);
+	replace("\"web\"", "\"" MIR_TAG_NEW "\"");
 	refused(pool_create("m", "ns", 128), -EPERM, "being created");
 	mirrors_load();
 	replace("\"m_mimage_1\", 0", "\"m_mimage_0\", 0");
@@ -468,6 +467,145 @@ static void test_failing_pools(void)
 	IS_INT(device.content[3], ZEROS, "for a new device");
 }
 
+static void test_graph(void)
+{
+	struct vg_model *model;
+	MIR_AUTO *data = NULL;
+	THIN_POOL_AUTO *pool = NULL;
+	const struct lv_node *lv;
+
+	pool_load();
+	pool = described();
+	model = vg_model_parse(text, VG, &err);
+	lv = vg_model_lv(model, "m");
+	data = vg_model_mir(model, "m_tdata");
+	OK(lv_clustered_pool(model->graph, lv) == lv &&
+	   lv_clustered_pool(model->graph, vg_model_lv(model, "mon")) == lv &&
+	   !lv_clustered_pool(model->graph, vg_model_lv(model, "m_tdata")),
+	   "the pool and its volumes lead to the pool");
+	IS_STR(lv_owner(vg_model_lv(model, "m_tmeta_mimage_0"))->name, "m_tmeta",
+	       "its mirrors are LVs in their own right");
+	IS_STR(data->pool_dm_uuid, pool->dm_uuid, "and have the lock of the pool");
+	IS_STR(lv_first_clone(model->graph, vg_model_lv(model, "c-1"))->name, "root",
+	       "a template has its clone");
+	OK(!lv_first_clone(model->graph, vg_model_lv(model, "disk")), "an origin has none");
+	OK(!strstr(mir_stem_of("m_tdata").text, "_tdata") && !strcmp(mir_stem_of("m").text, "m"),
+	   "temporary LVs avoid the names that LVM reserves");
+	vg_model_free(model);
+}
+
+static void test_layer(void)
+{
+	char *bare, *unchanged;
+	THIN_POOL_AUTO *pool = NULL;
+	MIR_AUTO *data = NULL;
+
+	pool_load();
+	bare = pool_layer_remove(text, VG, "m_tdata");
+	CM_ASSERT(!mir_from_text(bare, VG, "m_tdata", &data, &err));
+	OK(!strstr(bare, "thin") && data->is_visible && *data->lv_lock_args && !data->pool_dm_uuid,
+	   "without the layer, LVM sees an ordinary mirror");
+	unchanged = pool_layer_remove(text, VG, "c-1");
+	IS_STR(unchanged, text, "any other LV leaves the text as it is");
+	edited = pool_layer_restore(bare, text, VG, "m_tdata");
+	(void)kept(0);
+	pool = described();
+	volumes_are("disk:1:400 mon:2:400<disk root:3:20@c-1");
+	OK(!pool->data.is_visible && !*pool->data.lv_lock_args && !pool->metadata.is_visible,
+	   "the mirrors are hidden again");
+	free(unchanged);
+	free(bare);
+}
+
+static void test_sets(void)
+{
+	static const char *const both[] = { "mon", "root_mon", NULL };
+	static const char *const chain[] = { "mon", "copy", NULL };
+	struct vg_model *model;
+
+	pool_load();
+	CM_ASSERT(!add_queued("root_mon", "root", 0) &&
+		  !kept(thin_edit_end_transaction(text, VG, "m", "whole", &edited, &err)));
+	model = vg_model_parse(text, VG, &err);
+	IS_STR(vg_model_lv_tags(model, vg_model_lv(model, "root_mon")), "whole",
+	       "the end of a transaction tags its new volume");
+	IS_STR(vg_model_lv_tags(model, vg_model_lv(model, "mon")), "", "and no other");
+	vg_model_free(model);
+	CM_ASSERT(!add("copy", "mon", 0));
+	refused(thin_edit_roll_back(text, VG, chain, &edited, &err), -EINVAL, "another one");
+	IS_INT(kept(thin_edit_roll_back(text, VG, both, &edited, &err)) ?: end(), 0,
+	       "two snapshots are merged in one transaction");
+	volumes_are("disk:2:400 root:4:20@c-1 copy:5:400<disk");
+}
+
+static void test_extension(void)
+{
+	pool_load();
+	IS_INT(kept(thin_edit_extend_volume(text, VG, "root", 9, &edited, &err)), 0,
+	       "a clone grows beyond its template");
+	volumes_are("disk:1:400 mon:2:400<disk root:3:36@c-1");
+	refused(thin_edit_extend_volume(text, VG, "root", 9, &edited, &err), -EINVAL, "below that");
+	refused(thin_edit_extend_volume(text, VG, "root", 1ULL << 32, &edited, &err), -EINVAL,
+		"so many");
+}
+
+static void test_stale_pool(void)
+{
+	struct vg_model *model;
+
+	mirrors_load();
+	replace("\"web\"", "\"" STALE_TAG_SKIP "\"");
+	CM_ASSERT(!pool_create("m", "ns", 128) && !add("disk", NULL, 100));
+	model = vg_model_parse(text, VG, &err);
+	OK(lv_has_tag(vg_model_lv(model, "m"), STALE_TAG_SKIP) &&
+	   !lv_has_tag(vg_model_lv(model, "m_tdata"), STALE_TAG_SKIP),
+	   "a new pool takes the mark of a stale leg from its data");
+	OK(mir_src_has_word(vg_model_lv(model, "disk")->section, "flags", "ACTIVATION_SKIP"),
+	   "and plain LVM skips a new volume");
+	vg_model_free(model);
+}
+
+/* The third mirror becomes writable, and gets the linear LV as its log. */
+static void spare_add(void)
+{
+	replace("AhHWwL\"\nstatus = [\"READ\", ", "AhHWwL\"\nstatus = [\"READ\", \"WRITE\", ");
+	replace("mirror_count = 3", "mirror_count = 3\nmirror_log = \"c-1_mlog\"");
+	replace("\tlin {", "\tc-1_mlog {");
+	replace("PqgKtP\"\n\t\t\tstatus = [\"READ\", \"VISIBLE\"]",
+		"PqgKtP\"\nstatus = [\"READ\"]");
+}
+
+static int swap(void)
+{
+	return kept(thin_edit_swap_metadata(text, VG, "m", "c-1", &edited, &err));
+}
+
+static void test_swap(void)
+{
+	THIN_POOL_AUTO *before = NULL;
+	THIN_POOL_AUTO *after = NULL;
+	MIR_AUTO *spare = NULL;
+	MIR_AUTO *old = NULL;
+
+	mirrors_load();
+	CM_ASSERT(!pool_create("m", "ns", 128) && !add("disk", NULL, 100));
+	refused(swap(), -EPERM, "read-only");
+	mirrors_load();
+	spare_add();
+	CM_ASSERT(!pool_create("m", "ns", 128) && !add("disk", NULL, 100));
+	before = described();
+	CM_ASSERT(!mir_from_text(text, VG, "c-1", &spare, &err));
+	IS_INT(swap(), 0, "a mirror takes the place of the metadata");
+	after = described();
+	CM_ASSERT(!mir_from_text(text, VG, "c-1", &old, &err));
+	IS_STR(after->metadata.dm_uuid, spare->dm_uuid, "with its UUID");
+	IS_STR(after->metadata.leg[1].lv_name, "m_tmeta_mimage_1", "and LVM's names");
+	IS_STR(old->dm_uuid, before->metadata.dm_uuid, "the old metadata has its name");
+	OK(old->is_visible && *old->lv_lock_args && !after->metadata.is_visible &&
+	   !*after->metadata.lv_lock_args, "its visibility and its lock");
+	volumes_are("disk:1:400");
+}
+
 int main(int argc, char **argv)
 {
 	if (argc > 1 && !strcmp(argv[1], "print")) {
@@ -483,6 +621,12 @@ int main(int argc, char **argv)
 	test_volume_refusals();
 	test_thick_snapshots();
 	test_damage();
+	test_graph();
+	test_layer();
+	test_sets();
+	test_extension();
+	test_stale_pool();
+	test_swap();
 	test_other_transactions();
 	test_failing_pools();
 	for (uint64_t seed = 1; seed <= SEEDS; seed++)

@@ -92,12 +92,12 @@ int record_write(const struct record *record, struct cm_errmsg *err)
 	n = snprintf(text, sizeof(text),
 		     "phase=%d\nall=%d\nvg=%s\nlv=%s\ndm_uuid=%s\nlog_uuid=%s\n"
 		     "vg_lock_args=%s\nlv_lock_args=%s\nextents=%llx\n"
-		     "log_count=%u\nexclusive=%d\nmove=%d\nrollback=%d\norigin=%s\n",
+		     "log_count=%u\nexclusive=%d\nmove=%d\nrollback=%d\norigin=%s\npool=%s\n",
 		     (int)record->phase, record->is_all, record->vg, record->lv, record->dm_uuid,
 		     record->log_uuid, record->vg_lock_args, record->lv_lock_args,
 		     (unsigned long long)record->extents, record->log_count,
 		     record->is_exclusive, (int)record->move, (int)record->rollback,
-		     record->origin);
+		     record->origin, record->pool);
 	CM_ASSERT(n > 0 && n < (int)sizeof(text));
 	r = file_replace(RECORD_DIR, record->dm_uuid, FILE_CACHED, text, (size_t)n);
 	if (r)
@@ -144,6 +144,8 @@ static void line_take(struct record *r, const char *key, const char *value)
 		text_copy(r->dm_uuid, sizeof(r->dm_uuid), value);
 	else if (!strcmp(key, "origin") && cvw_dm_uuid_is_valid(value))
 		text_copy(r->origin, sizeof(r->origin), value);
+	else if (!strcmp(key, "pool") && cvw_dm_uuid_is_valid(value))
+		text_copy(r->pool, sizeof(r->pool), value);
 	else if (!strcmp(key, "log_uuid"))
 		text_copy(r->log_uuid, sizeof(r->log_uuid), value);
 	else if (!strcmp(key, "vg_lock_args"))

@@ -50,6 +50,7 @@ struct record {
 	char vg[CVW_NAME_BYTES], lv[CVW_NAME_BYTES];
 	char dm_uuid[CVW_DM_UUID_BYTES];
 	char origin[CVW_DM_UUID_BYTES];	/* of a store, whose lock and mode are that LV's; or "" */
+	char pool[CVW_DM_UUID_BYTES];	/* of a thin pool's mirror, which has its lock; or "" */
 	char log_uuid[RECORD_LOG_UUID_BYTES];
 	char vg_lock_args[128];	/* "" when the VG has no locks */
 	char lv_lock_args[128];
@@ -60,6 +61,12 @@ struct record {
 static inline const char *record_top(const struct record *record)
 {
 	return *record->origin ? record->origin : record->dm_uuid;
+}
+
+/* The LV whose lock in lvmlockd covers it. */
+static inline const char *record_locked(const struct record *record)
+{
+	return *record->pool ? record->pool : record->dm_uuid;
 }
 
 /* The dashed LV uuid in a valid dm uuid. */

@@ -34,6 +34,11 @@
 /* Of a scan, with " DM_UUID": that mirror stays suspended for want of a disk. */
 #define WORK_LINE_PARKED "parked"
 #define WORK_LINE_REPORT "report "	/* followed by a piece of this node's packed report */
+/* Of a thin pool's workers (work_pool.h): */
+#define WORK_LINE_STEP "step"		/* CODE HAS_POOL HAS_WAITING_IO TEXT */
+#define WORK_LINE_POOL_CARE "care"	/* the pool has to grow, or its alarms are outdated */
+#define WORK_LINE_POOL_GROWN "grown"	/* so dm-thin will raise its event again */
+#define WORK_LINE_POOL_FULL "full"	/* whether writes wait for space */
 #define WORK_LINE_DEVICE "device "	/* followed by an entry of device_limits.h */
 
 /*

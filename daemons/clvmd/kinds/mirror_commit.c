@@ -132,6 +132,10 @@ static int size_check(const struct work *w, struct cm_errmsg *err)
 		return -EIO;
 	}
 	next.len_sect = next.len_sect / commit.size.before_extents * commit.size.after_extents;
+	if (next.pool_dm_uuid && next.len_sect < w->mir->len_sect) {
+		cm_err_set(err, "cannot reduce %s/%s: a thin pool can only grow", w->vg, w->lv);
+		return -EINVAL;
+	}
 	if (next.is_store && next.len_sect < w->mir->len_sect) {
 		cm_err_set(err, "cannot reduce the active snapshot %s/%s", w->vg, w->lv);
 		return -EINVAL;
@@ -150,6 +154,11 @@ static int edit_check(const struct work *w, const char *text, struct cm_errmsg *
 	if (!r && given(w->older) && mir_has_core_log(commit.next)) {
 		cm_err_set(err, OLDER_CORE_LOG, w->older, w->vg, w->lv);
 		return -ENOTSUP;
+	}
+	if (!r && (w->mir->pool_dm_uuid || w->mir->is_template) && commit.next->is_plain) {
+		cm_err_set(err, "%s/%s lies below thin volumes, and must keep two legs: add a "
+			   "PV, and replace the leg", w->vg, w->lv);
+		return -EPERM;
 	}
 	if (!r)
 		r = commit_legs_check(&commit.legs, w, commit.next, err);

@@ -175,7 +175,8 @@ static void on_message(void *ctx, uint32_t from, const uint8_t *buf, size_t len_
 	}
 	if (msg.type == CVW_RESUME)
 		monitor_tell(h, MONITOR_ORDER_CHANGED, 0, "");
-	if (survey_receive(h, from, &msg) || notice_receive(h, from, &msg))
+	if (survey_receive(h, from, &msg) || pools_receive(h, from, &msg) ||
+	    notice_receive(h, from, &msg))
 		return;
 	switch (msg.type) {
 	case CVW_HELLO:
@@ -197,7 +198,7 @@ static void on_message(void *ctx, uint32_t from, const uint8_t *buf, size_t len_
 
 static void on_owned(void *ctx, const char *name, int result)
 {
-	if (!repair_owned(ctx, name, result))
+	if (!repair_owned(ctx, name, result) && !pools_owned(ctx, name, result))
 		op_owned(ctx, name, result);
 }
 
@@ -280,7 +281,7 @@ void host_cluster_watch(struct host *h)
 bool host_stop(struct host *h, uint64_t now_ms)
 {
 	h->stop_by_ms = h->stop_by_ms ?: now_ms + HOST_STOP_MS;
-	if (now_ms < h->stop_by_ms && lock_is_any(h))
+	if (now_ms < h->stop_by_ms && (lock_is_any(h) || pools_are_moving(h)))
 		return false;
 	loop_stop(h->loop, 0);
 	return true;
@@ -300,6 +301,7 @@ void host_tick(void *ctx, uint64_t now_ms)
 	repair_tick(h, now_ms);
 	sweep_tick(h, now_ms);
 	monitor_tick(h);
+	pools_tick(h);
 	request_tick(h, now_ms);
 	commands_expire(h);
 	loop_timer_set(h->loop, &h->tick, now_ms + HOST_TICK_MS);

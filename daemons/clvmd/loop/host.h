@@ -17,6 +17,7 @@
  *	host_command.c commands that one node runs for another
  *	host_request.c requests that every node carries out on its own
  *	host_survey.c the reports of all nodes, for the cluster view
+ *	host_pool.c  the thin pools that this node uses
  *	host_ctl.c   the control socket
  *	host_scan.c, host_active.c, host_stage.c, host_state.c  what those are built on
  *
@@ -44,6 +45,7 @@
 #include "daemons/clvmd/common/record.h"
 #include "daemons/clvmd/loop/child.h"
 #include "daemons/clvmd/loop/host_command.h"
+#include "daemons/clvmd/loop/host_pool.h"
 #include "daemons/clvmd/loop/host_request.h"
 #include "daemons/clvmd/loop/host_survey.h"
 #include "lib/cluster/clu.h"
@@ -232,6 +234,7 @@ struct host {
 	struct requests requests;
 	struct commands commands;
 	struct survey survey;
+	struct thin_pools pools;
 	struct sweep *sweeping;
 	struct child monitor, scan, sweeper, rewriter;
 	char rewritten[CVW_DM_UUID_BYTES];
@@ -335,7 +338,7 @@ void op_go(struct host *h, struct op *op);
 void op_undo(struct host *h, struct op *op);
 
 /* ---- host_lock.c ---- */
-enum host_lock { HOST_LOCK_OP, HOST_LOCK_REPAIR };
+enum host_lock { HOST_LOCK_OP, HOST_LOCK_REPAIR, HOST_LOCK_POOL };
 void lock_name(enum host_lock what, const char *dm_uuid, char name[HOST_LOCK_BYTES]);
 /* Ends in the callback `owned`. 0, or errors of clu_own(): not asked for. */
 int lock_ask(struct host *h, const char *name) CM_MUST_CHECK;

@@ -64,6 +64,8 @@ static void mirror_update(struct host *h, const char *dm_uuid)
 		host_mirror_announce(h, m);
 	else if (h->has_view && m->extents != old_extents)
 		notice_send_extents(h, m);
+	if (m->is_running && *rec.pool && m->extents != old_extents)
+		pools_mirror_changed(h, rec.pool);
 	host_mirror_drop_if_unused(m);
 }
 

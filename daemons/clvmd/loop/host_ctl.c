@@ -471,6 +471,10 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		snapshot_mark_start(h, conn, req);
 		return;
 	}
+	if (!strcmp(req->verb, "pool")) {
+		pools_control(h, conn, req);
+		return;
+	}
 	if (!strcmp(req->verb, "monitor")) {
 		on_monitor(h, conn, req);
 		return;
@@ -482,5 +486,6 @@ void host_ctl(void *ctx, struct ctl_conn *conn, const struct ctl_req *req)
 		}
 	}
 	ctl_reply(conn, -EOPNOTSUPP, "unknown request: activate, deactivate, refresh, initlog, "
-		  "change, change-set, monitor, peers, request, snapshot-mark, status, survey");
+		  "change, change-set, monitor, peers, pool, request, snapshot-mark, status, "
+		  "survey");
 }

@@ -8,6 +8,7 @@
  *	extents HASH DM_UUID	the sender runs this mirror on these extents (extent_map.h)
  *	device OPERATION ENTRY	before its READY of a change: an entry of device_limits.h
  *	format 0 OFFER		the log format that the sender accepts (older_format.h)
+ *	pool 0 DM_UUID		the sender waits for the lock of this thin pool (host_pool.h)
  *	survey, reporting, report-took, report, late-report	for the cluster view (host_survey.h)
  */
 #ifndef CM_CLVMD_HOST_NOTICE_H

@@ -31,6 +31,7 @@ static const struct request_kind {
 	{ "lv-witness", NULL, USUAL_S },		/* LV VERSION: lv_witness.c */
 	{ "metadata-seen", NULL, USUAL_S },		/* VG VERSION: metadata_peers.c */
 	{ "origin-trim", NULL, USUAL_S },	/* DM_UUID SNAPSHOT_DM_UUID: snapshot_trim.c */
+	{ "pool-support", NULL, USUAL_S },		/* work_pool.c */
 	{ "pv-identity", NULL, USUAL_S },		/* VG QUESTIONS: lun_peers.c */
 	{ "redundancy", NULL, USUAL_S },		/* work_redundancy.c */
 	{ "scrub-digest", NULL, USUAL_S },		/* VG: replicas.c */

@@ -30,7 +30,7 @@ static bool is_due(struct ownership *o, uint64_t at_ms, uint64_t now_ms)
 static enum pool_effect step_begin(struct ownership *o, enum pool_effect step)
 {
 	CM_ASSERT(step == POOL_INSPECT || o->lock == POOL_HELD);
-	if (step == POOL_INSPECT)
+	if (step == POOL_INSPECT || step == POOL_RUN)
 		o->may_have_io = false;
 	o->step = step;
 	o->is_step_running = true;
@@ -87,7 +87,7 @@ static enum pool_effect owner_next(struct ownership *o, uint64_t now_ms)
 	if (!o->has_pool)
 		return step_begin(o, POOL_REWRITE);
 	if (!must_yield(o, now_ms))
-		return POOL_NONE;
+		return o->may_have_io ? step_begin(o, POOL_RUN) : POOL_NONE;
 	o->is_asked = false;
 	return step_begin(o, POOL_SUSPEND);
 }
@@ -129,7 +129,7 @@ void ownership_asked(struct ownership *o)
 }
 
 /* The event may be older than the node's last turn, so only an inspection makes it ask. */
-void ownership_io_seen(struct ownership *o)
+void ownership_changed(struct ownership *o)
 {
 	o->may_have_io = true;
 }
@@ -142,7 +142,7 @@ void ownership_inspected(struct ownership *o, bool has_pool, bool has_waiting_io
 	o->has_pool = has_pool;
 	o->has_waiting_io = has_waiting_io;
 	if (has_pool)
-		o->step = o->cannot_run ? POOL_SUSPEND : POOL_RUN;
+		o->step = o->cannot_run && !o->is_pinned ? POOL_SUSPEND : POOL_RUN;
 	else
 		o->step = POOL_NONE;
 	o->cannot_run = false;

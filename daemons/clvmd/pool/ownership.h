@@ -5,9 +5,9 @@
  * Invariants: the node has the pool's device, and writes its superblock, only while it holds the
  * pool's lock. A volume has a standby table only while all its writes here are committed.
  *
- * The host has three duties for that. It leaves the lock held when it stops with a pool that is not
- * released. It fences its node if it finds a pool's device whose lock has been lost. And it answers
- * a question about a pool that has no device here, and no struct ownership, with clu_disown().
+ * The host has two duties for that. It leaves the lock held when it stops with a pool that is not
+ * released. And it answers a question about a pool that has no device here, and no struct
+ * ownership, with clu_disown(). The DLM takes the lock only from a node that has been fenced.
  *
  * Pure: no clock, descriptor or allocation. After each event, the host calls ownership_next() until
  * it returns POOL_NONE. Nothing is stored, because a new daemon learns all from the devices.
@@ -27,8 +27,9 @@ enum pool_effect {
 	POOL_ASK,	/* The other nodes get ownership_asked(). The message may be lost. */
 	/*
 	 * The others are steps, of which one runs at a time. A step must wait for any that a killed
-	 * daemon has left running. It may find a part of its work done, such as a loaded table that
-	 * it must replace. A volume with an error table keeps that until it is deactivated.
+	 * daemon has begun, and none begins after its daemon's end. A step may find a part of its
+	 * work done, such as a loaded table that it must replace. A volume with an error table
+	 * keeps that until it is deactivated.
 	 */
 	POOL_INSPECT,	/* It ends in ownership_inspected(), and the others in ownership_done(). */
 	POOL_REWRITE,	/* Check the superblock, and write it back with direct I/O and a flush. */
@@ -57,7 +58,7 @@ struct ownership {
 	bool is_step_running;
 	bool has_pool;
 	bool has_waiting_io;	/* as the last inspection found */
-	bool may_have_io;	/* since then */
+	bool may_have_io;	/* or other tables, since then or since POOL_RUN began */
 	bool may_have_orphan;	/* a lock or a request of a former daemon */
 	bool is_asked;
 	bool cannot_run;	/* POOL_RUN has failed, so another node should try */
@@ -73,8 +74,8 @@ enum pool_effect ownership_next(struct ownership *o, uint64_t now_ms);
 void ownership_locked(struct ownership *o);
 void ownership_lock_failed(struct ownership *o, uint64_t now_ms);
 void ownership_asked(struct ownership *o);
-/* A standby table has raised its event. */
-void ownership_io_seen(struct ownership *o);
+/* A standby table has raised its event, or the tables no longer are what they should be. */
+void ownership_changed(struct ownership *o);
 void ownership_inspected(struct ownership *o, bool has_pool, bool has_waiting_io);
 /* A failed POOL_INSPECT also ends here. */
 void ownership_done(struct ownership *o, bool is_ok, uint64_t now_ms);

@@ -110,7 +110,7 @@ void inventory_add_plain(json_t *inventory, const struct mir_src *src)
 	for_each_lv(lv, src->graph) {
 		if (lv->has_visible_flag && lv->type != &lv_type_snapshot &&
 		    !doc_get(listed, lv->name) && !lv_has_tag(lv, MIR_TAG_NEW) &&
-		    !strstr(lv->name, MOVE_SUFFIX))
+		    !strstr(lv->name, MOVE_SUFFIX) && !lv_clustered_pool(src->graph, lv))
 			lv_add(groups, src->graph, lv);
 		if (store_layer_is_outgrown(lv->section))
 			doc_set_add(doc_child(inventory, "outgrown"), lv->name);

@@ -185,6 +185,7 @@ static int mode_choose(struct work *w, struct cm_errmsg *err)
 				 is_own(w, TEMPORARY_OWN_COMMAND_EXCLUSIVE) ||
 				 (was_exclusive && w->is_auto) ||
 				 (is_temporary(w) && temporary_is_exclusive(w, err));
+	up.record.is_exclusive &= !*up.record.pool;	/* It shares its lock with a mirror. */
 	up.record.is_all &= !up.record.is_exclusive;
 	w->mir->is_synced = w->is_sync && up.record.is_exclusive;
 	w->mir->has_minor &= up.record.is_exclusive;
@@ -212,10 +213,6 @@ static int check_cmirrord(struct work *w, struct cm_errmsg *err)
 static int lock_take(struct cm_errmsg *err)
 {
 	struct record *rec = &up.record;
-	struct lvmlockd_lv lv = {
-		.vg_name = rec->vg, .vg_lock_args = rec->vg_lock_args, .lv_name = rec->lv,
-		.lv_uuid = up.mir->lv_uuid, .lv_lock_args = rec->lv_lock_args,
-	};
 	int r;
 
 	/* Written first: whoever finds the record without a worker knows what to take away. */
@@ -229,7 +226,7 @@ static int lock_take(struct cm_errmsg *err)
 	if (*rec->lv_lock_args && up.layer)
 		r = up.layer->lock(rec, err);
 	else if (*rec->lv_lock_args)
-		r = lvmlockd_lock_lv(&lv, rec->is_exclusive ? LVMLOCKD_EX : LVMLOCKD_SH, err);
+		r = work_lock_lv(rec, rec->is_exclusive ? LVMLOCKD_EX : LVMLOCKD_SH, err);
 	up.is_locked = !r;
 	up.may_be_locked = r == -ETIMEDOUT || r == -EPROTO;
 	return !r && up.was_active && rec->is_exclusive ? record_write(rec, err) : r;

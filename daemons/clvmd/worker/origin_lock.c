@@ -27,7 +27,7 @@ struct lock {
 
 static void lock_init(struct lock *lock, const struct record *record)
 {
-	record_lv_uuid(record->dm_uuid, lock->uuid);
+	record_lv_uuid(record_locked(record), lock->uuid);
 	record_lv_uuid(record->dm_uuid, lock->alias_uuid);
 	lock->alias_uuid[6] = '_';	/* in place of the first dash */
 	lock->lv = (struct lvmlockd_lv){

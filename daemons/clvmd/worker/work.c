@@ -490,6 +490,8 @@ void work_record_fill(const struct mir *mir, bool is_all, struct record *rec)
 	(void)snprintf(rec->log_uuid, sizeof(rec->log_uuid), "%s", mir->log_uuid);
 	if (mir->is_store)
 		(void)snprintf(rec->origin, sizeof(rec->origin), "%s", mir->top_dm_uuid);
+	if (mir->pool_dm_uuid)
+		(void)snprintf(rec->pool, sizeof(rec->pool), "%s", mir->pool_dm_uuid);
 	if (strcmp(mir->lock_type, "dlm"))
 		return;		/* no locks in a local VG */
 	(void)snprintf(rec->vg_lock_args, sizeof(rec->vg_lock_args), "%s", mir->vg_lock_args);
@@ -499,24 +501,63 @@ void work_record_fill(const struct mir *mir, bool is_all, struct record *rec)
 		       *mir->lv_lock_args ? mir->lv_lock_args : "dlm");
 }
 
-int work_unlock(const struct record *record, bool is_ours, struct cm_errmsg *err)
+/* The two mirrors of a thin pool share its lock, and the last to stop releases it. */
+static void sibling_find(void *ctx, const struct record *other)
 {
-	enum lvmlockd_mode mode = LVMLOCKD_UN;
+	const struct record **alone = ctx;
+
+	if (*alone && !strcmp(other->pool, (*alone)->pool) &&
+	    strcmp(other->dm_uuid, (*alone)->dm_uuid) != 0 && other->phase != RECORD_DOWN &&
+	    other->phase != RECORD_UNLOCKING)
+		*alone = NULL;
+}
+
+/* The record says that it has stopped, or two that stop together would each leave the lock. */
+static int pool_lock_set(const struct record *record, const struct lvmlockd_lv *lv,
+			 enum lvmlockd_mode mode, struct cm_errmsg *err)
+{
+	int r = 0, fd = record_lock(record->pool, LVMLOCKD_RECOVERY_S * 1000U);
+	const struct record *alone = record;
+
+	if (fd < 0) {
+		cm_err_set(err, "the lock of its thin pool is still being changed");
+		return fd;
+	}
+	if (mode == LVMLOCKD_UN) {
+		work_unlock_later(record, true);
+		record_each(sibling_find, (void *)&alone);
+	}
+	if (alone)
+		r = lvmlockd_lock_lv(lv, mode, err);
+	(void)close(fd);
+	return r;
+}
+
+int work_lock_lv(const struct record *record, enum lvmlockd_mode mode, struct cm_errmsg *err)
+{
 	char lv_uuid[39];
-	struct lvmlockd_lv lv = {
+	const struct lvmlockd_lv lv = {
 		.vg_name = record->vg, .vg_lock_args = record->vg_lock_args, .lv_name = record->lv,
 		.lv_uuid = lv_uuid, .lv_lock_args = record->lv_lock_args,
 	};
+
+	record_lv_uuid(record_locked(record), lv_uuid);
+	return *record->pool ? pool_lock_set(record, &lv, mode, err) :
+			       lvmlockd_lock_lv(&lv, mode, err);
+}
+
+int work_unlock(const struct record *record, bool is_ours, struct cm_errmsg *err)
+{
+	bool is_exclusive = false;
 	int r = origin_lock_release(record, err);
 
 	if (r || !*record->lv_lock_args)
 		return r;
-	record_lv_uuid(record->dm_uuid, lv_uuid);
 	/* Ours is shared. lvmlockd knows one lock of this host, and `ex` is stock lvm's. */
-	if (!is_ours && !record->is_exclusive && !lvmlockd_query_lv(&lv, &mode, err) &&
-	    mode == LVMLOCKD_EX)
+	if (!is_ours && !record->is_exclusive && !origin_lock_query(record, &is_exclusive, err) &&
+	    is_exclusive)
 		return 0;
-	return lvmlockd_lock_lv(&lv, LVMLOCKD_UN, err);
+	return work_lock_lv(record, LVMLOCKD_UN, err);
 }
 
 void work_unlock_later(const struct record *record, bool is_all)

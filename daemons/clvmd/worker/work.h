@@ -29,6 +29,7 @@
 #include "daemons/clvmd/common/worker_lines.h"
 #include "daemons/clvmd/worker/cmq.h"
 #include "lib/daemon/lv_change.h"
+#include "lib/locking/lvmlockd.h"
 #include "lib/lvm/lvm_said.h"
 #include "lib/metadata/vgtext.h"
 
@@ -162,6 +163,9 @@ enum record_move move_state_of(const struct mir *mir);
 /* The record of an active mirror, as its metadata say; phase is the caller's. */
 void work_record_fill(const struct mir *mir, bool is_all, struct record *record);
 
+/* Sets the LV lock of the record, which for a thin pool's mirror is that of the pool. */
+int work_lock_lv(const struct record *record, enum lvmlockd_mode mode,
+		 struct cm_errmsg *err) CM_MUST_CHECK;
 /* Drop the LV lock that the record says we hold. @is_ours: it is known to be for our mirror; else
  * one that is exclusive stays, for it is stock lvm's. 0 or errors of lvmlockd.h. */
 int work_unlock(const struct record *record, bool is_ours, struct cm_errmsg *err) CM_MUST_CHECK;

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/process.h"
+#include "lib/activate/pool_devices.h"
 #include "lib/daemon/command_stream.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/temporary.h"
@@ -21,9 +22,22 @@
 #define BURST_LINES	64U	/* more output is paced, because operations share the group */
 #define LINE_PAUSE_MS	5
 
+/* A pool counts as exclusive on the node that runs it for its volumes. */
+static const char *thin_use(const struct pool_record *pool, const char *dm_uuid)
+{
+	const struct pool_volume *volume = pool_record_volume(pool, dm_uuid);
+
+	if (!pool->volume_count)
+		return "";
+	if (volume)
+		return volume->is_exclusive ? "exclusive" : "shared";
+	return pool_device_exists(dm_uuid) ? "exclusive" : "shared";
+}
+
 /* The lock of a device without a record is plain LVM's. The asking node counts such users. */
 static int lv_use(struct work *w, struct cm_errmsg *err)
 {
+	POOL_RECORD_AUTO pool = {};
 	struct dmdev_info info;
 	struct record record;
 	const char *use = "";
@@ -40,6 +54,8 @@ static int lv_use(struct work *w, struct cm_errmsg *err)
 	if ((has_record && temporary_mark_get(w->words)) ||
 	    (info.exists && !is_exclusive && temporary_is_leased(w->words)))
 		use = "temporary";
+	else if (!has_record && !pool_record_find(w->words, &pool))
+		use = thin_use(&pool, w->words);
 	else if (info.exists)
 		use = is_exclusive || !has_record ? "exclusive" : "shared";
 	(void)snprintf(w->note, sizeof(w->note), "%s", use);
