@@ -41,7 +41,7 @@ mirrored '' lvcreate -an -l14 -n m vg	# exactly one PV, which has no room for th
 remove
 
 echo '== refusals'
-check_refusal 1 'thin LV' lvcreate -l2 --thinpool vg/pool
+check_refusal 1 'cache LV' lvcreate -l2 --cachepool vg/pool --cache
 check_refusal 1 'raid1 LV' lvcreate --type raid1 -m1 -l1 vg
 check_refusal 1 'room for 108 MiB' lvcreate -l28 vg
 on 1 lvcreate --test -l1 vg

@@ -14,6 +14,7 @@
  * after the node's death. A lost line only weakens the check: the block must hold its last known
  * version or a later one. One write in eight is read back at once; none with --blind.
  *
+ * With --flush, a write counts as acknowledged only once it is durable.
  * SIGTERM ends a writer before its time, and well.
  *
  * --from reads such lines: `write` goes on from those versions, `check` demands them.
@@ -57,7 +58,7 @@ struct job {
 	uint64_t seed;
 	unsigned int seconds;
 	unsigned int rate;
-	bool is_blind;
+	bool is_blind, is_flushing;
 	int fd;
 	uint32_t *version;	/* last acknowledged, per block of the area; 0 = never */
 	struct block *buf;
@@ -329,7 +330,7 @@ static bool options_read(struct job *job, int argc, char **argv)
 	static const struct option longs[] = {
 		{ "dev", 1, NULL, 'd' },  { "area", 1, NULL, 'a' }, { "seconds", 1, NULL, 's' },
 		{ "seed", 1, NULL, 'e' }, { "rate", 1, NULL, 'r' }, { "from", 1, NULL, 'f' },
-		{ "blind", 0, NULL, 'b' }, { NULL, 0, NULL, 0 },
+		{ "blind", 0, NULL, 'b' }, { "flush", 0, NULL, 'u' }, { NULL, 0, NULL, 0 },
 	};
 	unsigned long long lo = 0, hi = 0, step = 1;
 	int got;
@@ -345,6 +346,7 @@ static bool options_read(struct job *job, int argc, char **argv)
 		case 's': job->seconds = (unsigned int)strtoul(optarg, NULL, 10); break;
 		case 'e': job->seed = strtoull(optarg, NULL, 10); break;
 		case 'r': job->rate = (unsigned int)strtoul(optarg, NULL, 10); break;
+		case 'u': job->is_flushing = true; break;
 		case 'b': job->is_blind = true; break;
 		case 'f': job->from = optarg; break;
 		default: return false;
@@ -377,7 +379,8 @@ int main(int argc, char **argv)
 	job.buf = buffer((size_t)CHECK_BLOCKS * BLOCK_BYTES);
 	if (!job.version || (job.from && versions_load(&job)))
 		return 1;
-	job.fd = open(job.dev, (writes ? O_RDWR : O_RDONLY) | O_DIRECT);
+	job.fd = open(job.dev, (writes ? O_RDWR : O_RDONLY) | O_DIRECT |
+			       (job.is_flushing ? O_DSYNC : 0));
 	if (job.fd < 0) {
 		fprintf(stderr, "verify: %s: %s\n", job.dev, strerror(errno));
 		return 1;

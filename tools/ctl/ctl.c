@@ -73,6 +73,11 @@ static void policy_option_take(int nr, struct call *call)
 		if (!call->fence_after_s && strcmp(optarg, "0") != 0)
 			usage_error("--fence-after is from 20 to 3600 seconds, or 0", optarg);
 	}
+	if (nr == OPT_THIN) {
+		call->thin = optarg;
+		if (strcmp(optarg, "yes") != 0 && strcmp(optarg, "no") != 0)
+			usage_error("--thin is yes or no", optarg);
+	}
 	if (nr == OPT_COPY_BUFFERS || nr == OPT_SNAPSHOT_MIRRORS) {
 		*(nr == OPT_COPY_BUFFERS ? &call->copy_buffers : &call->snapshot_mirrors) = optarg;
 		if (strcmp(optarg, "yes") != 0 && strcmp(optarg, "no") != 0 &&

@@ -37,7 +37,7 @@ struct call {
 	uint32_t fence_after_s;
 	bool sets_deadline;
 	uint32_t io_deadline_s;
-	const char *activation, *copy_buffers, *snapshot_mirrors;	/* of policy, or NULL */
+	const char *activation, *copy_buffers, *snapshot_mirrors, *thin;	/* of policy */
 	unsigned int mirrors;
 	bool sets_mirrors, applies;
 	bool prefers, removes;

@@ -7,7 +7,9 @@
 
 #include "lib/daemon/alarm.h"
 #include "lib/daemon/cluster_request.h"
+#include "lib/daemon/paths.h"
 #include "lib/lvm/lvm_cmd.h"
+#include "lib/metadata/pool_layer.h"
 #include "lib/metadata/suspect.h"
 #include "lib/mirror/redundancy.h"
 #include "tools/common/cmlvm_lock_proxy.h"
@@ -153,6 +155,8 @@ static int lv_dismiss(const char *name, struct cm_errmsg *err)
 		return -ENOENT;
 	}
 	cm_err_set(err, "the metadata was not changed");
+	if (pool_layer_may_cover(name))	/* Plain LVM does not tag the metadata of a pool. */
+		return lvm_cmd_run_at(CMLVM_PATH, (char *const *)argv, TIMEOUT_S, NULL, err);
 	if (!lock_proxy_start((struct lock_relay){ .plan.proof = PROOF_BY_CHECK,
 						   .check_arg = (char *)"words=" }))
 		return -EIO;

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/activate/pool_task.h"
 #include "lib/report/overview/doc.h"
 #include "tools/ctl/ctl_command.h"
 
@@ -42,6 +43,7 @@ static void json_print(const char *vg, const struct vg_survey *survey)
 	doc_set_number(json, "fence_after", survey->policy.fence_after_s);
 	doc_set_number(json, "io_deadline", survey->policy.io_deadline_s);
 	doc_set(json, "snapshot_mirrors", json_boolean(vg_policy_snapshot_mirrors(survey->policy)));
+	doc_set(json, "thin", json_boolean(survey->policy.is_thin));
 	doc_write(stdout, json);
 }
 
@@ -80,6 +82,8 @@ static void text_print(const struct screen *screen, const char *vg, const struct
 		puts("Mirrors:            0 (a new LV is mirrored only with -m)");
 	if (survey->policy.skips_snapshots)
 		puts("Snapshot mirrors:   no");
+	if (survey->policy.is_thin)
+		puts("Thin:               yes (a new LV gets a thin pool of its own)");
 	printf("Activation:         %s\n", activation_name(survey->policy));
 	printf("Copy buffers:       %s\n",
 	       vg_policy_copies_buffers(survey->tag) ? "yes" : "no");
@@ -155,6 +159,7 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 	const struct vg_survey *survey = &inventory->survey;
 	const char *vg = call->names[0];
 	ARGS_AUTO command = args_of("vgchange", "-qq", vg);
+	bool is_thin = call->thin ? *call->thin == 'y' : survey->policy.is_thin;
 	size_t before = command.count;
 
 	if (call->mirrors >= survey->domain_count) {
@@ -162,6 +167,14 @@ static int settings_change(const struct call *call, struct inventory *inventory,
 			   call->mirrors, call->mirrors + 1, vg, survey->domain_count);
 		return -EINVAL;
 	}
+	if (is_thin && !(call->sets_mirrors ? call->mirrors : survey->policy.mirrors)) {
+		cm_err_set(err, "thin pools lie on mirrors: use --mirrors 1 or more, or --thin no");
+		return -EINVAL;
+	}
+	if (is_thin && !survey->policy.is_thin && pool_support_check(err))
+		return -EINVAL;
+	if (call->thin)
+		tag_replace(survey->tag, POLICY_TAG_THIN, is_thin ? "yes" : NULL, &command);
 	if (call->sets_mirrors)
 		number_replace(survey, POLICY_TAG_MIRRORS, call->mirrors, false, &command);
 	if (call->activation)

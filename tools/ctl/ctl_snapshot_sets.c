@@ -30,7 +30,7 @@ static void set_fill(const struct vg_model *model, const struct snapshot_set *se
 			continue;
 		member = doc_append(doc_array(entry, "snapshots"), json_object());
 		doc_set_text(member, "name", lv->name);
-		doc_set_text(member, "origin", lv_origin(lv)->name);
+		doc_set_text(member, "origin", lv_any_origin(model->graph, lv)->name);
 		(void)dm_config_get_uint64(lv->section->child, "creation_time", &created);
 		if (state == SET_COMPLETE && lv_has_tag(lv, MIR_TAG_INVALID))
 			state = SET_INVALID;

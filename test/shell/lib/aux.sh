@@ -181,14 +181,16 @@ planted() {
 # Everybody who is there writes to $1 (device) at once, $2 seconds, in areas of $3 blocks each:
 # node N has area [(N-1)*$3, N*$3). Journals are log/bg-writeN. $4: writes per second of each. $5:
 # these nodes only. Each has a seed of its own: else what an earlier writer has left in a block
-# would stand in for a write that is lost. With writers_blind=1 they read nothing back.
+# would stand in for a write that is lost. With writers_blind=1 they read nothing back, and
+# with writers_flush=1 they flush each write.
 writers_start() {
 	local dev=$1 secs=$2 blocks=$3 rate=${4:-100} n
 	for n in ${5-$(rig_live)}; do
 		writers_seed[n]=$SRANDOM
 		bg "$n" "write$n" verify write --dev "$dev" --seed "${writers_seed[n]}" \
 			--area "$(((n - 1) * blocks)):$((n * blocks))" \
-			--seconds "$secs" --rate "$rate" ${writers_blind:+--blind}
+			--seconds "$secs" --rate "$rate" ${writers_blind:+--blind} \
+			${writers_flush:+--flush}
 		echo "$n" >> "$RIG_DIR/writers"
 	done
 	writers_blocks=$blocks

@@ -54,6 +54,17 @@ static char *lvm_read(const char *vg, const struct opts *opts)
 	return text;
 }
 
+struct vg_model *metadata_model_new(const char *vg, const struct opts *opts)
+{
+	char *text = metadata_cached(vg, NULL, opts) ?: lvm_read(vg, opts);
+	struct vg_model *parsed;
+	struct cm_errmsg err;
+
+	parsed = text ? vg_model_parse(text, vg, &err) : NULL;
+	free(text);
+	return parsed;
+}
+
 static void model_free(void)
 {
 	vg_model_free(model);

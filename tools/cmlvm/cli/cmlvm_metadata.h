@@ -21,6 +21,8 @@ char *metadata_cached(const char *vg, const char *lv, const struct opts *opts);
 const struct vg_model *metadata_model(const char *vg, const struct opts *opts);
 /* The same, but LVM's messages are only kept. */
 const struct vg_model *metadata_model_quietly(const char *vg, const struct opts *opts);
+/* The same, but the caller frees it, and the life of no other model ends. */
+struct vg_model *metadata_model_new(const char *vg, const struct opts *opts);
 /* Does it have a missing PV or a stale leg? Also true if it is unreadable. */
 bool vg_is_degraded(const char *vg, const struct opts *opts);
 

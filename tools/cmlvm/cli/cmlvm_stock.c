@@ -344,13 +344,22 @@ bool stock_messages_hold(const char *text)
 
 /* Stock lvm prints its answers on stdout, errors and warnings on stderr; the library tells them
  * apart no more. */
+/* LVM adds these to any allocation in a VG with a thin pool. It does not know that pools grow. */
+static bool is_about_overcommitment(const char *text)
+{
+	return strstr(text, "Sum of all thin volume sizes") ||
+	       strstr(text, "not turned on protection against thin pools") ||
+	       strstr(text, "Set activation/thin_pool_autoextend_threshold");
+}
+
 static void message_print(const struct message *message)
 {
 	bool is_answer = message->level == LVM2_LOG_PRINT &&
 			 strncmp(message->text, "WARNING: ", 9) != 0 &&
 			 strncmp(message->text, "TEST MODE: ", 11) != 0;
 
-	fprintf(is_answer ? stdout : stderr, "  %s\n", message->text);
+	if (!is_about_overcommitment(message->text))
+		fprintf(is_answer ? stdout : stderr, "  %s\n", message->text);
 }
 
 void stock_messages_print(enum stock_show show)

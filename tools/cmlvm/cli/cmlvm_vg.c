@@ -26,6 +26,8 @@
 #define SEPARATOR '|'
 #define FIELDS_MAX 16
 
+static enum vg_lv_mode pool_mode_here(const struct vg_lv *lv);
+
 static enum vg_lock lock_from_word(const char *word)
 {
 	if (!strcmp(word, "dlm"))
@@ -294,13 +296,16 @@ static void lv_row(void *lvs, char **field)
 {
 	struct vg_lv *lv = vg_lvs_add(lvs, &(struct vg_lv){});
 	const char *dm_name = strrchr(field[F_PATH], '/');
+	bool is_pool_mirror = !strcmp(field[F_LAYOUT], "mirror") &&
+			      vg_tags_hold(field[F_ROLE], "thin") &&
+			      vg_tags_hold(field[F_ROLE], "pool");
 
 	snprintf(lv->vg, sizeof(lv->vg), "%s", field[F_VG]);
 	snprintf(lv->lv, sizeof(lv->lv), "%s", field[F_LV]);
 	snprintf(lv->dm_name, sizeof(lv->dm_name), "%s", dm_name ? dm_name + 1 : "");
 	vg_lv_uuids_set(lv, field[F_VG_UUID], field[F_UUID]);
 	vg_fields_take(lv, field[F_LOCK], field[F_VG_TAGS]);
-	if (!vg_tags_hold(field[F_ROLE], "private")) {
+	if (!vg_tags_hold(field[F_ROLE], "private") || is_pool_mirror) {
 		lv->is_mirror = !strcmp(field[F_LAYOUT], "mirror");
 		lv->is_linear = words_hold("linear striped linear,striped", field[F_LAYOUT]);
 	} else if (vg_tags_hold(field[F_ROLE], "log")) {
@@ -313,11 +318,77 @@ static void lv_row(void *lvs, char **field)
 	lv->is_core_log = *field[F_LOG] == '\0';
 	lv->has_snapshots = vg_tags_hold(field[F_ROLE], "origin");
 	lv->is_snapshot = vg_tags_hold(field[F_ROLE], "thicksnapshot");
-	if (lv->is_snapshot)	/* it is hidden during its merge */
+	if (lv->is_snapshot || is_pool_mirror)	/* The first is hidden during its merge. */
 		(void)vg_brackets_drop(lv->lv);
+	lv->is_pool_mirror = is_pool_mirror;
+	if (is_pool_mirror)
+		snprintf(lv->pool, sizeof(lv->pool), "%.*s", (int)(strrchr(lv->lv, '_') - lv->lv),
+			 lv->lv);
 	lv->is_cow_origin = (lv->is_mirror || lv->is_linear) &&
 			    vg_tags_hold(field[F_ROLE], "thickorigin");
 	snprintf(lv->origin, sizeof(lv->origin), "%s", field[F_ORIGIN]);
+	/* These are only candidates until thin_lvs_confirm(). */
+	if (lv->lock == VG_LOCK_DLM && vg_tags_hold(field[F_LAYOUT], "thin"))
+		lv->thin = vg_tags_hold(field[F_LAYOUT], "pool") ? VG_THIN_POOL : VG_THIN_VOLUME;
+	lv->is_template = lv->lock == VG_LOCK_DLM && lv->is_mirror && !lv->is_cow_origin &&
+			  vg_tags_hold(field[F_ROLE], "extthinorigin");
+}
+
+static void thin_confirm(struct vg_lv *lv, const struct vg_model *model)
+{
+	const struct lv_node *node = vg_model_lv(model, lv->lv);
+	const struct lv_node *pool = node ? lv_clustered_pool(model->src.graph, node) : NULL;
+	struct vg_lv pool_lv = {};
+
+	lv->is_template &= node && lv_first_clone(model->src.graph, node);
+	lv->has_snapshots &= !lv->is_template && !pool;
+	if (!pool) {
+		lv->thin = VG_THIN_NONE;
+		return;
+	}
+	vg_lv_uuids_set(&pool_lv, model->pvs->vg_uuid, pool->uuid);
+	memcpy(lv->pool_dm_uuid, pool_lv.dm_uuid, sizeof(lv->pool_dm_uuid));
+	snprintf(lv->pool, sizeof(lv->pool), "%s", pool->name);
+	lv->was_plain = pool_mode_here(lv) == VG_LV_STOCK;
+	lv->is_active_here = vg_lv_mode_here(lv) != VG_LV_INACTIVE;
+}
+
+static int stop_order(const void *left, const void *right)
+{
+	static const int rank[] = { [VG_THIN_VOLUME] = 0, [VG_THIN_POOL] = 1, [VG_THIN_NONE] = 2 };
+	const struct vg_lv *a = left, *b = right;
+
+	return rank[a->thin] - rank[b->thin] ?: strcmp(a->vg, b->vg) ?: strcmp(a->lv, b->lv);
+}
+
+/* No report tells whether a pool lies on mirrors. A caller may still use the command's model. */
+static int thin_lvs_confirm(struct vg_lvs *lvs, const struct opts *opts)
+{
+	struct vg_model *model = NULL;
+	char read_vg[VG_NAME_MAX] = "";
+	bool has_any = false;
+	size_t kept = 0;
+	int code;
+
+	for (struct vg_lv *lv = lvs->lv; lv < lvs->lv + lvs->count; lv++) {
+		if ((lv->thin || lv->is_template) && strcmp(read_vg, lv->vg) != 0) {
+			vg_model_free(model);
+			model = metadata_model_new(lv->vg, opts);
+			memcpy(read_vg, lv->vg, sizeof(read_vg));
+		}
+		if (lv->thin && !model)
+			continue;
+		if ((lv->thin || lv->is_template) && model)
+			thin_confirm(lv, model);
+		has_any |= lv->thin != VG_THIN_NONE;
+		lvs->lv[kept++] = *lv;
+	}
+	vg_model_free(model);
+	code = kept < lvs->count ? STOCK_FAILED : STOCK_OK;
+	lvs->count = kept;
+	if (has_any)
+		qsort(lvs->lv, lvs->count, sizeof(*lvs->lv), stop_order);
+	return code;
 }
 
 /* Each run of LVM scans all devices, so an ordinary mirror of a healthy VG is found without it. */
@@ -378,7 +449,7 @@ static int lvs_of(const struct opts *opts, const char *with, const char *const *
 		lv->was_plain = vg_lv_is_origin_or_snapshot(lv) &&
 				vg_lv_mode_here(lv) == VG_LV_STOCK;
 	}
-	return code;
+	return thin_lvs_confirm(lvs, opts) ?: code;
 }
 
 int vg_lvs_find(const struct opts *opts, struct vg_lvs *lvs)
@@ -471,6 +542,8 @@ bool vg_lv_is_ours(const struct vg_lv *lv)
 {
 	if (lv->is_former_mirror || lv->skips_refresh || lv->is_store)
 		return true;
+	if (lv->thin)
+		return !lv->was_plain;
 	if (lv->lock == VG_LOCK_DLM && vg_lv_is_origin_or_snapshot(lv))
 		return lv->is_asked_shared || (lv->is_mirror && lv->is_asked_exclusive) ||
 		       !lv->was_plain;
@@ -489,12 +562,12 @@ bool vg_lvs_hold_ours(const struct vg_lvs *lvs)
 bool vg_lv_lock(const struct vg_lv *lv, const struct opts *opts, struct lvmlockd_lv *lock)
 {
 	const struct vg_model *model = metadata_model(lv->vg, opts);
+	const struct lv_node *top = vg_model_lv(model, vg_lv_top(lv));
 
 	if (model)
 		*lock = (struct lvmlockd_lv){
 			.vg_name = lv->vg, .vg_lock_args = model->lock_args, .lv_lock_args = "dlm",
-			.lv_name = vg_lv_top(lv),
-			.lv_uuid = lv_uuid(vg_model_lv(model, vg_lv_top(lv))),
+			.lv_name = vg_lv_top(lv), .lv_uuid = lv_uuid(lv_pool_above(top) ?: top),
 		};
 	return model && *lock->lv_uuid;
 }
@@ -585,10 +658,24 @@ static enum vg_lv_mode live_look(const struct vg_lv *lv, struct mir_live *live)
 	return mode;
 }
 
+/* Whoever runs the data mirror runs the pool. */
+static enum vg_lv_mode pool_mode_here(const struct vg_lv *lv)
+{
+	struct vg_lv data = {};
+	struct mir_live live;
+
+	memcpy(data.vg, lv->vg, sizeof(data.vg));
+	snprintf(data.lv, sizeof(data.lv), "%.120s_tdata", lv->pool);
+	vg_dm_name(&data);
+	return live_look(&data, &live);
+}
+
 enum vg_lv_mode vg_lv_mode_here(const struct vg_lv *lv)
 {
 	struct mir_live live;
 
+	if (lv->thin == VG_THIN_POOL || (lv->thin && live_look(lv, &live) != VG_LV_INACTIVE))
+		return pool_mode_here(lv);
 	return live_look(lv, &live);
 }
 

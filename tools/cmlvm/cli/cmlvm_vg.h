@@ -22,6 +22,9 @@ enum vg_lock {
 	VG_LOCK_OTHER, /* sanlock, idm */
 };
 
+/* What an LV is to a thin pool on clustered mirrors. */
+enum vg_thin { VG_THIN_NONE, VG_THIN_VOLUME, VG_THIN_POOL };
+
 struct vg_lv {
 	char vg[VG_NAME_MAX];
 	char lv[VG_NAME_MAX];
@@ -50,9 +53,13 @@ struct vg_lv {
 	bool is_store; /* instead: a snapshot as the mirror or linear LV of cmlvm_store.h */
 	bool is_cow_origin; /* a mirror or linear LV that has such snapshots */
 	char origin[VG_NAME_MAX]; /* of a snapshot */
+	enum vg_thin thin;
+	char pool[VG_NAME_MAX], pool_dm_uuid[72]; /* with @thin: its own, or its pool's */
+	bool is_pool_mirror; /* the data or the metadata of such a pool; only @pool is set */
+	bool is_template; /* a mirror with clones in such pools */
 	bool is_asked_shared; /* the command has -asy */
 	bool is_asked_exclusive; /* or -aey */
-	bool was_plain; /* an origin or snapshot that plain LVM ran here at the lookup */
+	bool was_plain; /* an origin, snapshot or thin LV that plain LVM ran here at the lookup */
 };
 
 /*
@@ -70,7 +77,8 @@ struct vg_lvs {
  * All visible LVs that the positional arguments and --select of @opts mean (none: all LVs of all
  * VGs), exactly as lvm's own commands understand them. Returns STOCK_OK, or lvm's exit code with
  * its messages kept when not all of them were found. In both cases @lvs are those that were, to be
- * freed with vg_lvs_free().
+ * freed with vg_lvs_free(). Thin volumes come first, and then their pools, because those and the
+ * templates cannot stop before them.
  */
 int vg_lvs_find(const struct opts *opts, struct vg_lvs *lvs);
 /* The same for @count @names in place of the arguments and of --select. */
@@ -109,7 +117,7 @@ char *vg_top_name(char *parent);
 /* Is @tag in a report's list of tags, which has commas between? */
 bool vg_tags_hold(const char *tags, const char *tag);
 
-/* The lock of the LV or its origin, until the next metadata_model(). False if it is gone. */
+/* The lock of the LV, its origin or the pool above, until the next metadata_model(); or false. */
 struct lvmlockd_lv;
 bool vg_lv_lock(const struct vg_lv *lv, const struct opts *opts, struct lvmlockd_lv *lock);
 

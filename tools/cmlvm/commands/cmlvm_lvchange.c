@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
+#include <string.h>
+
+#include "lib/metadata/pool_layer.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 #include "tools/cmlvm/commands/cmlvm_run.h"
@@ -10,6 +13,7 @@
 #include "tools/cmlvm/types/mirror/cmlvm_properties.h"
 #include "tools/cmlvm/types/mirror/cmlvm_syncaction.h"
 #include "tools/cmlvm/types/mirror/cmlvm_writemostly.h"
+#include "tools/cmlvm/types/thin/cmlvm_thin.h"
 
 /* Here ours is needed; other options touch metadata only, and stock lvm does that. */
 #define CONCERNING \
@@ -44,9 +48,18 @@ static int change_all(const struct vg_lvs *lvs, const struct opts *opts)
 	return stock_worst(code, act_stock_rest("lvchange", opts, "select", lvs));
 }
 
+/* Plain LVM would reload a pool with its own tables, and does not tag a pool's metadata. */
+static bool may_change_pool(const struct opts *opts)
+{
+	for (size_t i = 0; i < opts->positional_count; i++)
+		if (pool_layer_may_cover(basename(opts->positional[i])))
+			return true;
+	return opts_has_any(opts, OPTS_OF_POOL);
+}
+
 static bool is_stock(const struct opts *opts)
 {
-	return !opts_has_any(opts, CONCERNING " setactivationskip") ||
+	return (!opts_has_any(opts, CONCERNING " setactivationskip") && !may_change_pool(opts)) ||
 	       (!opts->positional_count && !opts_has(opts, "select"));
 }
 
@@ -77,6 +90,9 @@ static bool is_monitoring_of_stock(const struct vg_lvs *lvs, const struct opts *
 
 static bool is_left_to_stock(const struct vg_lvs *lvs, const struct opts *opts)
 {
+	for (size_t i = 0; i < lvs->count && may_change_pool(opts); i++)
+		if (lvs->lv[i].thin || lvs->lv[i].is_pool_mirror)
+			return false;
 	return (!opts_has_any(opts, CONCERNING) && !skip_tag_removal(opts)) ||
 	       is_monitoring_of_stock(lvs, opts);
 }

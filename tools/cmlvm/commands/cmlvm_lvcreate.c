@@ -33,6 +33,7 @@
 #include "tools/cmlvm/types/mirror/cmlvm_offline.h"
 #include "tools/cmlvm/types/mirror/cmlvm_policy.h"
 #include "tools/cmlvm/types/snapshot/cmlvm_snapshot.h"
+#include "tools/cmlvm/types/thin/cmlvm_thin.h"
 
 struct create {
 	struct opts *opts;
@@ -459,6 +460,9 @@ int cmd_lvcreate(struct opts *opts)
 	/* After a failure, LVM reports a wrong name or gets no lock. */
 	if (!asks_for_mirror(opts) && opts->given_count && !access(LVMLOCKD_SOCKET, F_OK))
 		(void)policy_find(opts, &create.lv);
+	code = thin_create(&create.lv, opts);
+	if (code != THIN_PASS)
+		return code;
 	if (!asks_for_mirror(opts) && capacity_lacks_metadata(&create.lv, 1, opts))
 		return STOCK_FAILED;
 	return create.lv.policy.mirrors ? create_by_policy(&create) : create_as_given(&create);

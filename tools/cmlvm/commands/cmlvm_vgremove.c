@@ -12,6 +12,7 @@
 #include "tools/cmlvm/commands/cmlvm_commands.h"
 #include "tools/cmlvm/ops/cmlvm_clvmd.h"
 #include "tools/cmlvm/ops/cmlvm_one_lv.h"
+#include "tools/cmlvm/ops/lv_ops.h"
 #include "tools/cmlvm/types/mirror/cmlvm_act.h"
 #include "tools/cmlvm/types/mirror/cmlvm_store.h"
 
@@ -38,13 +39,15 @@ static void removal_announce(const char *vg)
 /* Plain LVM would leave the legs' devices behind. Returns how to activate @lv again, or NULL. */
 static const char *lv_stop(const struct vg_lv *lv, const struct opts *opts, int *code)
 {
-	const char *option = clvmd_is_exclusive(lv->vg, lv->lv) ? "-Kaey" : act_local_option(lv);
+	const char *option = lv->thin || clvmd_is_exclusive(lv->vg, lv->lv) ? "-Kaey" :
+									      act_local_option(lv);
 
 	*code = STOCK_FAILED;
 	if (!removal_is_confirmed(lv, opts, "", ""))
 		return NULL;
 	interrupts_defer();
-	if (clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL))
+	if (lv->thin ? lv_ops_of(lv)->activate(lv, OPT_ACT_OFF_LOCAL, opts) :
+		       clvmd_deactivate(lv->vg, lv->lv, CLVMD_LOCAL))
 		return NULL;
 	*code = STOCK_OK;
 	return option;

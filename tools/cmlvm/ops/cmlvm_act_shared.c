@@ -56,6 +56,12 @@ static int lists_apply(const struct vg_lv *lv, const struct opts *opts,
 	return r;
 }
 
+int act_lists_apply(const struct vg_lv *lv, const struct opts *opts, struct shared_activation *plan)
+{
+	*plan = (struct shared_activation){ .scope = CLVMD_LOCAL };
+	return lists_apply(lv, opts, plan);
+}
+
 static bool is_overridden(const char *list)
 {
 	return settings_is_overridden(list) || settings_is_overridden("tags") ||
@@ -111,7 +117,7 @@ static bool starts_unmonitored(const struct opts *opts)
 }
 
 /* Cluster agents pass "partial" routinely, so it allows no more than "degraded". */
-static const char *activation_mode(const struct opts *opts)
+const char *act_mode(const struct opts *opts)
 {
 	const char *mode = opts_value(opts, "activationmode");
 
@@ -132,7 +138,7 @@ int act_shared_run(const struct vg_lv *lv, const struct shared_activation *plan,
 		return 0;
 	if (plan->is_active && was_active)
 		return access_check(lv, plan->is_read_only, opts);
-	r = clvmd_activate(lv, plan->scope, plan->access, activation_mode(opts));
+	r = clvmd_activate(lv, plan->scope, plan->access, act_mode(opts));
 	if (r || vg_lv_mode_here(lv) != VG_LV_CLUSTERED)
 		return r;
 	r = access_check(lv, plan->is_read_only, opts);

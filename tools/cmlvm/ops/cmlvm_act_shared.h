@@ -27,6 +27,11 @@ int act_shared_plan(const struct vg_lv *lv, enum clvmd_scope scope, const struct
 /* Carry @plan out. Returns as clvmd_activate(). */
 int act_shared_run(const struct vg_lv *lv, const struct shared_activation *plan,
 		   const struct opts *opts) CM_MUST_CHECK;
+/* Only applies this node's lists, for an LV that clvmd does not activate. Returns likewise. */
+int act_lists_apply(const struct vg_lv *lv, const struct opts *opts,
+		    struct shared_activation *plan) CM_MUST_CHECK;
+/* Returns the mode that the command gives to clvmd_activate(). */
+const char *act_mode(const struct opts *opts);
 /* Both steps. */
 int act_shared(const struct vg_lv *lv, enum clvmd_scope scope,
 	       const struct opts *opts) CM_MUST_CHECK;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/activate/pool_devices.h"
 #include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_settings.h"
@@ -13,7 +14,7 @@
 #include "tools/cmlvm/ops/cmlvm_join.h"
 #include "tools/cmlvm/ops/cmlvm_remote.h"
 
-#define COMMANDS	"lvconvert lvcreate lvextend lvremove pvmove"
+#define COMMANDS	"lvchange lvconvert lvcreate lvextend lvremove pvmove"
 #define PV_PREFIX	"uuid:"		/* then the UUID, and any extent ranges */
 #define NOT_PASSED	"devices devicesfile select replace"
 
@@ -35,6 +36,12 @@ bool forward_target(const struct vg_lv *lv, const struct opts *opts, struct lv_u
 {
 	return !is_forwarded && !opts->is_malformed && users_find_owner(lv, opts, node) &&
 	       is_allowed(opts);
+}
+
+bool forward_pool_target(const struct vg_lv *lv, const struct opts *opts, struct lv_user *node)
+{
+	return !is_forwarded && !pool_device_exists(lv->pool_dm_uuid) &&
+	       users_find_any(lv->pool_dm_uuid, node) && is_allowed(opts);
 }
 
 /* A path that names no PV here could name one there. */

@@ -13,6 +13,8 @@
 
 /* False if the command for @lv is to run here. */
 bool forward_target(const struct vg_lv *lv, const struct opts *opts, struct lv_user *node);
+/* The same for the node that uses the thin pool of @lv. */
+bool forward_pool_target(const struct vg_lv *lv, const struct opts *opts, struct lv_user *node);
 /*
  * Runs @command for @lv, which is the first argument of @opts, or the --name of pvmove. The other
  * arguments are PVs. Returns the exit code, or NOT_FORWARDED.

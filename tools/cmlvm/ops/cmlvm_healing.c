@@ -27,14 +27,27 @@ struct yield {
 	struct args done;	/* VGs */
 };
 
-static const char *origin_of(struct yield *yield, const char *vg, const char *name)
+static const struct lv_node *lv_find(struct yield *yield, const char *vg, const char *name)
 {
-	const struct lv_node *origin;
-
 	if (!yield->model || strcmp(yield->model->src.vg_name, vg) != 0)
 		yield->model = metadata_model_quietly(vg, yield->opts);
-	origin = lv_origin(vg_model_lv(yield->model, name));
+	return vg_model_lv(yield->model, name);
+}
+
+static const char *origin_of(struct yield *yield, const char *vg, const char *name)
+{
+	const struct lv_node *origin = lv_origin(lv_find(yield, vg, name));
+
 	return origin ? origin->name : NULL;
+}
+
+/* Tells whether @mirror is the origin of the LV @name, or is a part of it as a thin pool. */
+static bool lies_below(struct yield *yield, const struct lv_path *mirror, const char *name)
+{
+	const struct lv_node *pool = lv_pool_above(lv_find(yield, mirror->vg, mirror->lv));
+
+	return (pool && !strcmp(pool->name, name)) ||
+	       !strcmp(origin_of(yield, mirror->vg, name) ?: "", mirror->lv);
 }
 
 static bool may_concern(struct yield *yield, const struct lv_path *lv)
@@ -50,8 +63,7 @@ static bool may_concern(struct yield *yield, const struct lv_path *lv)
 
 		if (resolve_lv(word, lv->vg, &named) &&
 		    (!strcmp(named.lv, lv->lv) ||
-		     (strchr(word, '/') &&
-		      !strcmp(origin_of(yield, lv->vg, named.lv) ?: "", lv->lv))))
+		     (strchr(word, '/') && lies_below(yield, lv, named.lv))))
 			return true;
 		if (takes_many &&
 		    (*word == '@' || (resolve_vg(word, named.vg) && !strcmp(named.vg, lv->vg))))

@@ -4,10 +4,22 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tools/cmlvm/cli/cmlvm_metadata.h"
 #include "tools/cmlvm/cli/cmlvm_precheck.h"
 #include "tools/cmlvm/cli/cmlvm_resolve.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/common/cmlvm_ask.h"
+
+int act_run(const struct vg_lv *lv, const struct args *words, const struct opts *opts)
+{
+	int code;
+
+	if (!lv->is_pool_mirror)
+		return stock_run(words, NULL, NULL);
+	code = metadata_begin(lv->vg, opts, EXTENTS_UNUSED) ?: metadata_run(lv->vg, words, opts);
+	metadata_end();
+	return code;
+}
 
 int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 	      const struct opts *opts)
@@ -27,7 +39,7 @@ int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 	if (!strncmp(option, "-a", 2) || !strncmp(option, "-Ka", 3) ||
 	    !strcmp(option, "--refresh") || !strcmp(option, "--resync"))
 		return stock_spawn(&words);
-	code = stock_run(&words, NULL, NULL);
+	code = act_run(lv, &words, opts);
 	if (code != STOCK_OK)
 		stock_messages_print(STOCK_SHOW_ALL);
 	return code;

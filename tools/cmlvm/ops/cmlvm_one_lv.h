@@ -23,6 +23,9 @@ int act_stock(const char *command, const char *option, const struct vg_lv *lv,
 int act_self_list(const char *vg, const char *lv, const struct opts *opts,
 		  const char *const *command);
 
+/* stock_run(), but on the shadow VG for a mirror of a thin pool (pool_layer.h). */
+int act_run(const struct vg_lv *lv, const struct args *words, const struct opts *opts);
+
 /* Asks LVM's question for an active LV, with these words before and after it. Prints a refusal. */
 bool removal_is_confirmed(const struct vg_lv *lv, const struct opts *opts, const char *adjective,
 			  const char *others);

@@ -8,10 +8,24 @@
 struct lv_user {
 	uint32_t nodeid;
 	char name[128];
+	bool is_exclusive;
 };
 
 /* Does another node have @lv, or its origin, active exclusively? */
 bool users_find_owner(const struct vg_lv *lv, const struct opts *opts, struct lv_user *owner);
+
+/* Finds another node that has that LV active, or a volume of that thin pool; at best its owner. */
+bool users_find_any(const char *dm_uuid, struct lv_user *node);
+
+#define USERS_MAX 64
+
+struct lv_users {
+	size_t count;
+	struct lv_user node[USERS_MAX];
+};
+
+/* Lists the other nodes that have that LV active, or with @takes_all all. False if unknown. */
+bool users_list(const char *dm_uuid, bool takes_all, struct lv_users *list);
 
 /* Does another node have @origin, or a snapshot of it, open? */
 bool users_find_opener(const struct vg_lv *origin, struct lv_user *node);

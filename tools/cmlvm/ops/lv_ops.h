@@ -24,6 +24,10 @@ struct lv_check;
 struct lv_ops {
 	/* These plan the commands. The first is for lvchange's properties, --resync and scrubs. */
 	plan_fn *change, *refresh, *convert, *resize, *rename, *remove;
+	/* It plans lvconvert --merge, and is NULL for a type that is never merged. */
+	plan_fn *merge;
+	/* It merges all snapshots of a set or none, and is NULL for thick snapshots. */
+	int (*merge_set)(const struct vg_lvs *members, const struct opts *opts);
 	/* It probes the states that depend on the type, and returns as lv_probe_fn. */
 	int (*probe)(struct lv_check *check, enum lv_state state);
 

@@ -33,6 +33,9 @@
 #define MAX_SNAPSHOTS "{lv} has {detail} snapshots, which is the maximum in shared mode."
 #define ENDS_SHARING MAX_SNAPSHOTS " With more, it could neither migrate nor start shared. " \
 	"Remove one, or accept that: lvchange --addtag " POLICY_ACCEPTS_EXCLUSIVE " {lv}"
+/* Plain LVM could make it linear, and would then take the volumes for its own. */
+#define BELOW_THIN "{lv} lies below thin volumes, so it must stay a mirror with two legs or " \
+	"more, and only clvmd can change it."
 #define HAND_OVER "hand it to plain LVM"
 
 static const struct lv_rule {
@@ -76,6 +79,8 @@ static const struct lv_rule {
 	/* LVM takes no LV lock for this, and the other node's table would keep its permission. */
 	{ DO_SET_PERMISSION, { NOT(LV_LIVE), LV_IN_USE },
 	  "{lv} is active on another node: change its permission there." },
+	{ DO_SET_PERMISSION, { LV_POOL_MIRROR },
+	  "{lv} belongs to a thin pool, which writes to it." },
 	{ DO_RESYNC, { LV_VG_DLM, LV_MIRRORED_LOG }, LOG_ALONE },
 	{ DO_RESET_LOG, { LV_DEGRADED }, DEGRADED("resync") },
 	{ DO_RESET_LOG, { LV_NODE_LOCAL, NOT(LV_ACTIVE_HERE), LV_LIVE },
@@ -99,6 +104,12 @@ static const struct lv_rule {
 
 	/* lvconvert */
 	{ DO_CONVERT, { LV_VG_DLM, LV_MIRRORED_LOG }, LOG_ALONE },
+	{ DO_CONVERT_BY_LVM, { LV_POOL_MIRROR }, BELOW_THIN },
+	{ DO_CONVERT_BY_LVM, { LV_TEMPLATE }, BELOW_THIN },
+	{ DO_DROP_LOG_COPY, { LV_POOL_MIRROR },
+	  "{lv} belongs to a thin pool, which needs a mirrored log to survive the loss of a PV." },
+	{ DO_SPLIT, { LV_POOL_MIRROR },
+	  "{lv} belongs to a thin pool, and a leg of it is of no use alone. Take a snapshot." },
 	{ DO_CONVERT_SNAPSHOT, { LV_LIVE },
 	  "Cannot convert snapshot {lv} while it is active. Deactivate {origin} first." },
 	{ DO_CONVERT_PLAIN, { LV_OURS, LV_DEGRADED }, DEGRADED("convert it") },
@@ -137,6 +148,8 @@ static const struct lv_rule {
 	/* lvrename, lvremove. clvmd itself refuses to rename a live LV that is being moved. */
 	{ DO_RENAME_PLAIN, { LV_MOVING }, MOVING },
 	{ DO_REMOVE, { LV_MOVING }, MOVING },
+	{ DO_REMOVE, { LV_TEMPLATE },
+	  "{lv} is the template of thin clones: remove those first (lvs -o +origin {vg})." },
 	{ DO_DROP_STORE, { LV_HALF_MERGED },
 	  "The merge of {lv} may have begun, and {origin} would lose data without it. Activate "
 	  "{origin} to finish the merge. If it has not begun: lvremove -ff {lv}" },

@@ -11,6 +11,7 @@ enum lv_action {
 	DO_RESYNC, DO_RESET_LOG, DO_REORDER,
 	DO_CREATE_MIRROR, DO_SNAPSHOT_LIVE, DO_SNAPSHOT_PLAIN, DO_STACK_PLAIN,
 	DO_CONVERT, DO_CONVERT_SNAPSHOT, DO_CONVERT_PLAIN, DO_CHANGE_TYPE_PLAIN, DO_MIRROR_LOG,
+	DO_CONVERT_BY_LVM, DO_DROP_LOG_COPY, DO_SPLIT,
 	DO_UNMIRROR_PLAIN, DO_REPAIR_UNDAMAGED, DO_MERGE_PLAIN, DO_MERGE_LIVE,
 	DO_RESIZE_PLAIN, DO_EXTEND_PLAIN, DO_GROW_INACTIVE_PLAIN,
 	DO_EXTEND_SNAPSHOT_LIVE, DO_REDUCE_SNAPSHOT_LIVE,
@@ -26,6 +27,8 @@ enum lv_action {
 enum lv_state {
 	LV_MIRROR = 1, LV_MIRRORED_LOG, LV_SNAPSHOT,
 	LV_ORIGIN,		/* of classic snapshots */
+	LV_TEMPLATE,		/* of thin clones */
+	LV_POOL_MIRROR,		/* the data or the metadata of a thin pool */
 	LV_OURS,		/* vg_lv_is_ours() */
 	LV_MOVING, LV_MERGING, LV_HALF_MADE,
 	LV_MERGE_SOURCE,	/* the merge of this snapshot is running; ask LV_SERVED first */
@@ -52,6 +55,7 @@ enum lv_state {
 	LV_PLAIN_REQUESTED,	/* the environment asks for plain LVM */
 	LV_LOCKED_SHARED,	/* by this node */
 	LV_OWNED_ELSEWHERE,	/* another node has it exclusively, and would take the command */
+	LV_POOL_ELSEWHERE,	/* likewise, another node runs its thin pool */
 	LV_VG_DOMAINS,		/* its VG declares failure domains */
 	LV_VG_ARRAYS,		/* the PVs of its VG are on several arrays */
 	LV_STORE_MIRRORED,

@@ -104,7 +104,7 @@ static int strays_remove(const struct convert *c)
 	for (size_t i = 0; i < c->legs.lv.count && !opts_has(c->opts, "test"); i++) {
 		const char *name = c->legs.lv.word[i];
 
-		if (!strncmp(name, c->lv.lv, strlen(c->lv.lv)) &&
+		if (!strncmp(name, mir_stem_of(c->lv.lv).text, strlen(c->lv.lv)) &&
 		    (strstr(name, MIR_NEW_LEG) || strstr(name, MIR_NEW_LOG)))
 			return edit_commit(&c->lv, c->opts, change) ? STOCK_FAILED : STOCK_OK;
 	}

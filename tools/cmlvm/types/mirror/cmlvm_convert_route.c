@@ -229,6 +229,7 @@ static struct route plain_route(struct planning *p)
 {
 	const struct vg_lv *lv = p->lv;
 
+	rules_apply(p, DO_CONVERT_BY_LVM);
 	if (has_legs(lv) && !lv->has_snapshots) {
 		if (needs_log_copies(p->opts))
 			rules_apply(p, DO_MIRROR_LOG);
@@ -261,6 +262,12 @@ static struct route idle_route(struct planning *p)
 
 struct route mirror_convert_plan(struct planning *p)
 {
+	if (plan_needs_plain(p->opts))
+		rules_apply(p, DO_CONVERT_BY_LVM);
+	if (opts_has(p->opts, "splitmirrors"))
+		rules_apply(p, DO_SPLIT);
+	if (opts_has(p->opts, "corelog") || opts_is(p->opts, "mirrorlog", "core disk"))
+		rules_apply(p, DO_DROP_LOG_COPY);
 	if (plan_needs_plain(p->opts) && !opts_has_any(p->opts, "merge mergesnapshot") &&
 	    lv_is(p, LV_EXCLUSIVE_HERE))
 		return ROUTE(&step_convert_handed_over);

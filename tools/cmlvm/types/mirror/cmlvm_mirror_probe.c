@@ -120,6 +120,14 @@ static bool is_wiped(const struct vg_lv *lv)
 	       dmdev_is_type(lv->dm_uuid, "error") && clvmd_is_active(lv->vg, lv->lv);
 }
 
+/* The same command may have removed them since the lookup. */
+static bool has_clone(const struct lv_check *check)
+{
+	const struct vg_model *model = metadata_model(check->lv->vg, check->opts);
+
+	return !model || lv_first_clone(model->src.graph, vg_model_lv(model, check->lv->lv));
+}
+
 int mirror_probe(struct lv_check *check, enum lv_state state)
 {
 	const struct vg_lv *lv = check->lv;
@@ -127,6 +135,8 @@ int mirror_probe(struct lv_check *check, enum lv_state state)
 
 	switch (state) {
 	case LV_MIRROR:		return lv->is_mirror;
+	case LV_TEMPLATE:	return lv->is_template && has_clone(check);
+	case LV_POOL_MIRROR:	return lv->is_pool_mirror;
 	case LV_MOVING:		return lv->is_moving;
 	case LV_SYNCING:	return vg_lv_sync(lv, &done, &all) && done != all;
 	case LV_WIPED:		return is_wiped(lv);

@@ -118,6 +118,11 @@ static int shrink(const struct new_mirror *new, const char *command, const char 
 	return code;
 }
 
+int new_mirror_remove(const struct new_mirror *new)
+{
+	return shrink(new, "lvremove", NULL);
+}
+
 /* A size in percent is an upper limit, so the legs give up the extents that the copies need. */
 static int legs_shorten(const struct new_mirror *new, struct draft *d, uint64_t extent_bytes)
 {
@@ -206,7 +211,7 @@ static int log_edit(const struct new_mirror *new, struct draft *d, const struct 
 static int draft_commit(struct new_mirror *new, struct draft *d)
 {
 	const struct lv_word words[] = {
-		{ "tags", MIR_TAG_NEW, false }, { "tags", MIR_TAG_CREATING, false },
+		{ "tags", MIR_TAG_NEW, new->is_part }, { "tags", MIR_TAG_CREATING, new->is_part },
 		{ new->skips_autoactivation ? "flags" : NULL, "NOAUTOACTIVATE", true }, { 0 },
 	};
 	int r = new_log_write(d->mir, d->text, new->start, &d->err);
@@ -277,7 +282,7 @@ static int attempt(struct new_mirror *new, bool defers_log, bool is_partial)
 	code = complete(new, has_percentage(new->opts));
 	if (code == NEEDS_SHORTER_LEGS)
 		code = complete(new, false);
-	return code != STOCK_OK && shrink(new, "lvremove", NULL) != STOCK_OK ? STOCK_FAILED : code;
+	return code != STOCK_OK && new_mirror_remove(new) != STOCK_OK ? STOCK_FAILED : code;
 }
 
 static int create_locked(struct new_mirror *new)
@@ -313,11 +318,11 @@ static int create_locked(struct new_mirror *new)
 
 int new_mirror_create(struct new_mirror *new)
 {
-	int code = opts_has(new->opts, "test") ? STOCK_OK :
-		   metadata_begin(new->lv->vg, new->opts, EXTENTS_ALLOCATE);
+	int code;
 
-	if (code == STOCK_OK)
-		code = create_locked(new);
+	if (new->is_part || opts_has(new->opts, "test"))
+		return create_locked(new);
+	code = metadata_begin(new->lv->vg, new->opts, EXTENTS_ALLOCATE) ?: create_locked(new);
 	metadata_end();
 	return code;
 }

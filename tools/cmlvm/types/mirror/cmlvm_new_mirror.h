@@ -17,6 +17,7 @@ struct new_mirror {
 	enum log_copies copies;
 	enum log_start start;
 	bool is_core_log, skips_autoactivation;
+	bool is_part;		/* It keeps those tags, and the caller holds the VG lock. */
 	bool may_wipe;		/* old signatures, without a question */
 	bool is_blank;		/* result: no leg has one */
 	bool is_anywhere;	/* result: LVM has found room only with that policy */
@@ -27,5 +28,7 @@ uint32_t new_mirror_leg_count(const struct opts *opts);
 
 /* Returns an exit code. A failure or --test leaves nothing. */
 int new_mirror_create(struct new_mirror *new);
+/* Removes a part again, under the same lock. */
+int new_mirror_remove(const struct new_mirror *new);
 
 #endif

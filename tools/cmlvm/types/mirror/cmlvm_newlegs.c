@@ -150,7 +150,7 @@ static const char *name_add(const struct vg_lv *lv, const struct legs *legs, con
 	unsigned int nr = 0;
 
 	do
-		snprintf(name, sizeof(name), "%s%s%u", lv->lv, kind, nr++);
+		snprintf(name, sizeof(name), "%s%s%u", mir_stem_of(lv->lv).text, kind, nr++);
 	while (args_hold(&legs->lv, name) || args_hold(names, name));
 	args_add(names, name);
 	return names->word[names->count - 1];

@@ -87,6 +87,18 @@ static uint64_t extents_asked(const struct opts *opts, const struct vg_survey *s
 	return 0;
 }
 
+uint64_t policy_extents_asked(const char *vg, const struct opts *opts)
+{
+	struct vg_survey survey;
+	uint64_t count;
+
+	if (!survey_read(vg, opts, &survey))
+		return 0;
+	count = extents_asked(opts, &survey);
+	vg_survey_free(&survey);
+	return count;
+}
+
 /* A percentage is an upper limit, which LVM lowers to what fits without regard to domains. */
 static void percentage_limit(const char *vg, struct opts *opts)
 {

@@ -34,5 +34,7 @@ void policy_explain_space(const struct vg_lv *vg, const struct opts *opts);
 bool policy_has_mirrored_snapshots(const struct vg_lv *vg, const struct opts *opts);
 /* After a lack of space in such a VG: names the setting, once. */
 void policy_explain_snapshots(const struct vg_lv *vg, const struct opts *opts);
+/* Returns about how many extents lvcreate asks for each leg, or 0 if that is unknown. */
+uint64_t policy_extents_asked(const char *vg, const struct opts *opts);
 
 #endif

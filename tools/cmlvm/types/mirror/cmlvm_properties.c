@@ -7,6 +7,7 @@
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_act_shared.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/cmlvm_one_lv.h"
 #include "tools/cmlvm/ops/cmlvm_task.h"
 #include "tools/cmlvm/types/mirror/cmlvm_mirror.h"
 #include "tools/cmlvm/types/mirror/cmlvm_resync.h"
@@ -32,7 +33,7 @@ static int metadata_change(struct task *task)
 	if (skip_tag_removal(opts))
 		args_add(&words, skip_tag_removal(opts));
 	args_addf(&words, "%s/%s", lv->vg, lv->lv);
-	code = stock_run(&words, NULL, NULL);
+	code = act_run(lv, &words, opts);
 	stock_messages_print(STOCK_SHOW_ALL);
 	if (code == STOCK_OK && opts_has(opts, "minor"))
 		fprintf(stderr, "  WARNING: --minor: %s/%s gets that device number only when it is "

@@ -97,10 +97,17 @@ struct route mirror_remove_plan(struct planning *p)
 static int repair_need_find(const struct vg_lv *lv, const struct opts *opts, bool *is_needed)
 {
 	struct mirror_states states;
-	bool is_live = change_is_live(lv);
+	bool is_live = change_is_live(lv), is_below_thin = lv->is_pool_mirror || lv->is_template;
 	int code = states_read(lv, opts, &states);
 
-	if (is_live)
+	/* LVM would remove the thin volumes before it comes to repair their mirror. */
+	if (is_below_thin && states.mir &&
+	    __builtin_popcount(mir_real_legs(states.mir) & ~leg_subs_missing(states.mir)) < 2) {
+		fprintf(stderr, "  %s/%s lies below thin volumes, and must keep two legs. Replace "
+			"the missing PVs: cmirrorctl replace %s\n", lv->vg, lv->lv, lv->vg);
+		code = STOCK_FAILED;
+	}
+	if (is_live || is_below_thin)
 		*is_needed = states.mir && leg_subs_missing(states.mir);
 	else
 		*is_needed = !lv->is_active_here && !states_allow_stock_repair(&states);

@@ -22,6 +22,7 @@
 #include "tools/cmlvm/types/mirror/cmlvm_source.h"
 #include "tools/cmlvm/types/mirror/cmlvm_store.h"
 #include "tools/cmlvm/types/snapshot/cmlvm_origin.h"
+#include "tools/cmlvm/types/thin/cmlvm_thin.h"
 
 #define POLL_NS		(100L * 1000000)
 #define REFUSALS_MAX	6U
@@ -364,6 +365,7 @@ static int attempt(struct opts *opts, bool is_repeated)
 	(void)unsetenv("LVM_VG_NAME");	/* lvs would take the VG's name for an LV's */
 	(void)vg_lvs_find_named(opts, &vg, *vg != '\0', &lvs);
 	origins_add_merging(&lvs, opts);
+	pools_replace_by_mirrors(&lvs, opts);
 	for (struct vg_lv *lv = lvs.lv; lv < lvs.lv + lvs.count; lv++)
 		if (lv->is_snapshot && (change_is_live(lv) || stores_are_mirrored(lv, opts, NULL)))
 			(void)store_find(lv, opts, lv);

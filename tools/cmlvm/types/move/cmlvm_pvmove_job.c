@@ -216,6 +216,12 @@ static int plain_run(const char *command, const char *option, const char *vg, co
 	return code;
 }
 
+static int untag(const struct vg_lv *lv, const char *option, const struct opts *opts)
+{
+	return lv->is_pool_mirror ? act_stock("lvchange", option, lv, opts) :
+				    plain_run("lvchange", option, lv->vg, lv->lv, opts);
+}
+
 static int destination_remove(struct move_job *job, bool is_live, const struct opts *opts)
 {
 	const char *name = job->mir->move ? job->mir->move->destination_lv : "";
@@ -269,11 +275,9 @@ int move_job_abort(struct move_job *job, const struct opts *opts)
 	if (mir->move ? mir_real_leg_count(mir) == 1 : mir->is_plain)
 		return layout_restore(job, is_live, opts);
 	if (mir->move && mir->move->has_failed)
-		(void)plain_run("lvchange", "--deltag=" MOVE_TAG_FAILED, job->lv.vg, job->lv.lv,
-				opts);
-	return plain_run("lvchange", job->lv.is_moving_plain ? "--deltag=" MOVE_TAG_PLAIN :
-							       "--deltag=" MOVE_TAG,
-			 job->lv.vg, job->lv.lv, opts);
+		(void)untag(&job->lv, "--deltag=" MOVE_TAG_FAILED, opts);
+	return untag(&job->lv, job->lv.is_moving_plain ? "--deltag=" MOVE_TAG_PLAIN :
+							 "--deltag=" MOVE_TAG, opts);
 }
 
 int move_job_close(struct move_job *job, const struct opts *opts)

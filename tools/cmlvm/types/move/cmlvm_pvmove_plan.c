@@ -50,7 +50,8 @@ static bool is_sub_lv_name(const char *name, const struct vg_lv *lv)
 
 bool pvmove_selects(const struct pvmove *move, const struct vg_lv *lv)
 {
-	return !*move->name || !strcmp(move->name, lv->lv) || is_sub_lv_name(move->name, lv);
+	return !*move->name || !strcmp(move->name, lv->lv) || is_sub_lv_name(move->name, lv) ||
+	       (lv->is_pool_mirror && !strcmp(move->name, lv->pool));
 }
 
 bool pvmove_is_remote(struct pvmove *move, const struct vg_lv *lv)
@@ -148,7 +149,7 @@ static const struct mir_sub *sub_at(const struct mir *mir, uint32_t index)
 
 static bool is_named(const char *name, const struct mir *mir, uint32_t index)
 {
-	return !*name || !strcmp(name, mir->lv_name) ||
+	return !*name || !strcmp(name, mir->lv_name) || !strcmp(name, mir->pool_name ?: "") ||
 	       !strcmp(name, sub_at(mir, index)->lv_name) ||
 	       (index >= leg_count(mir) && !strcmp(name, mir->log_name));
 }
@@ -322,7 +323,7 @@ static int create_build(struct planner *p, struct move_job *job, uint32_t moving
 		args_addf(words, "--addtag=%s", order);
 	}
 	args_addf(words, "--extents=%" PRIu64, job->extent_count);
-	args_addf(words, "--name=%s" MOVE_NEW_SUFFIX, job->lv.lv);
+	args_addf(words, "--name=%s" MOVE_NEW_SUFFIX, mir_stem_of(job->lv.lv).text);
 	opts_emit_only(p->move->opts, "autobackup", words);
 	args_add(words, job->lv.vg);
 	before = words->count;

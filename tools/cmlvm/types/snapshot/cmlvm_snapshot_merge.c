@@ -443,8 +443,8 @@ static int merge_one(const struct vg_lv *lv, const struct opts *opts)
 	struct task task = { .lv = *lv, .opts = &without_names };
 
 	without_names.positional_count = 0;
-	if (lv->is_snapshot)
-		return task_run(&task, snapshot_merge_plan);
+	if (lv_ops_of(lv)->merge)
+		return task_run(&task, lv_ops_of(lv)->merge);
 	return thin_target(lv, opts, &task.owner) ? step_forward.run(&task) : pass(&task);
 }
 
@@ -487,12 +487,12 @@ static int members_merge(const struct snapshot_set *set, const struct vg_lvs *me
 /* A part of a set is merged only if the command names those snapshots. */
 static int merge_with_set(const struct vg_lv *lv, struct vg_lvs *lvs, const struct opts *opts)
 {
-	const struct vg_model *model = lv->is_snapshot && lv->lock == VG_LOCK_DLM ?
-				       metadata_model(lv->vg, opts) : NULL;
+	bool may_be_member = lv->thin || (lv->is_snapshot && lv->lock == VG_LOCK_DLM);
+	const struct vg_model *model = may_be_member ? metadata_model(lv->vg, opts) : NULL;
 	VG_LVS_AUTO members = {};
 	struct snapshot_set set;
 
-	if (!model && lv->is_snapshot && lv->lock == VG_LOCK_DLM)
+	if (!model && may_be_member)
 		return STOCK_FAILED;
 	if (!model || !snapshot_set_find(model, lv->lv, &set))
 		return merge_one(lv, opts);
@@ -532,7 +532,7 @@ static bool needs_cmirror(const struct vg_lv *lv, const struct opts *opts)
 	struct lv_user node;
 
 	if (!lv->is_snapshot)
-		return thin_target(lv, opts, &node);
+		return lv_ops_of(lv)->merge || thin_target(lv, opts, &node);
 	if (lv->lock != VG_LOCK_DLM || vg_lv_is_ours(lv))
 		return vg_lv_is_ours(lv);
 	model = metadata_model_quietly(lv->vg, opts);

@@ -169,6 +169,7 @@ const struct lv_ops snapshot_ops = {
 	.resize = snapshot_resize_plan,
 	.rename = mirror_rename_plan,
 	.remove = snapshot_remove_plan,
+	.merge = snapshot_merge_plan,
 	.probe = probe,
 	.activate = snapshot_activate,
 	.monitor = monitor,

@@ -12,6 +12,7 @@
 #include "tools/cmlvm/cli/cmlvm_interrupt.h"
 #include "tools/cmlvm/cli/cmlvm_stock.h"
 #include "tools/cmlvm/ops/cmlvm_change.h"
+#include "tools/cmlvm/ops/lv_ops.h"
 #include "tools/cmlvm/types/mirror/cmlvm_exclusive.h"
 #include "tools/cmlvm/ops/cmlvm_forward.h"
 #include "tools/cmlvm/ops/cmlvm_join.h"
@@ -206,6 +207,8 @@ int snapshot_set_roll_back(const struct snapshot_set *set, const struct vg_lvs *
 	code = forward_run_set("lvconvert", members->lv, members->count, &without_names);
 	if (code != NOT_FORWARDED)
 		return code;
+	if (lv_ops_of(members->lv)->merge_set)
+		return lv_ops_of(members->lv)->merge_set(members, opts);
 	r = cmlvm_alloc(1, sizeof(*r));
 	*r = (struct rollback){ .set = set, .opts = opts, .count = members->count };
 	for (size_t i = 0; i < r->count; i++)

@@ -100,12 +100,25 @@ static int options_check(struct set_creation *set)
 	return precheck_command("lvcreate", opts);
 }
 
+bool set_name_choose(const struct vg_model *model, char name[VG_NAME_MAX])
+{
+	const char *vg = model->src.vg_name;
+	bool is_given = *name;
+
+	for (unsigned int nr = 0; !is_given && (!nr || snapshot_set_exists(model, name)); nr++)
+		(void)snprintf(name, VG_NAME_MAX, "set%u", nr);
+	if (!snapshot_set_exists(model, name))
+		return true;
+	(void)fprintf(stderr, "  Snapshot set %s/%s already exists. To remove it: lvremove @%s\n",
+		      vg, name, snapshot_set_tags(vg, name, 0).name);
+	return false;
+}
+
 static int name_choose(struct set_creation *set)
 {
 	const char *vg = set->origin->vg, *given = opts_value(set->opts, "name");
 	const struct vg_model *model = metadata_model(vg, set->opts);
-	struct lv_path path;
-	unsigned int nr = 0;
+	struct lv_path path = {};
 
 	if (!model)
 		return STOCK_FAILED;
@@ -113,14 +126,8 @@ static int name_choose(struct set_creation *set)
 		(void)fprintf(stderr, "  The snapshot set needs a valid name in VG %s.\n", vg);
 		return STOCK_INVALID;
 	}
-	while (!given && (!nr || snapshot_set_exists(model, path.lv)))
-		(void)snprintf(path.lv, sizeof(path.lv), "set%u", nr++);
 	memcpy(set->name, path.lv, sizeof(set->name));
-	if (!snapshot_set_exists(model, set->name))
-		return STOCK_OK;
-	(void)fprintf(stderr, "  Snapshot set %s/%s already exists. To remove it: lvremove @%s\n",
-		      vg, set->name, snapshot_set_tags(vg, set->name, 0).name);
-	return STOCK_FAILED;
+	return set_name_choose(model, set->name) ? STOCK_OK : STOCK_FAILED;
 }
 
 static int member_check(struct set_creation *set, size_t nr)

@@ -15,6 +15,9 @@
 
 /* lvcreate -s, whose first argument is @first. It passes unless others are LVs too. */
 int snapshot_set_create(const struct vg_lv *first, struct opts *opts);
+/* Chooses the @name of a new set if that is empty. False after a message if it is taken. */
+bool set_name_choose(const struct vg_model *model, char name[VG_NAME_MAX]);
+
 /* ---- cmlvm_snapshot_rollback.c ---- */
 
 /* Merges all snapshots of @set, which are @members, or none. */
