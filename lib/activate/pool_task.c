@@ -201,9 +201,11 @@ int pool_task_describe(struct pool_task *task, const struct thin_pool *pool,
 	record->is_new = !pool->transaction_id;
 	record->growth_threshold = growth->threshold;
 	record->growth_percent = growth->percent;
+	record->virtual_sect = 0;
 	for (size_t i = 0; i < pool->volume_count; i++) {
 		struct pool_volume *entry = pool_record_volume(record, pool->volume[i].dm_uuid);
 
+		record->virtual_sect += pool->volume[i].origin ? 0 : pool->volume[i].len_sect;
 		if (entry)
 			volume_describe(&pool->volume[i], entry);
 	}

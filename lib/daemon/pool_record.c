@@ -75,14 +75,14 @@ static bool pool_parse(const char *line, struct pool_record *r)
 {
 	int is_new = 0, is_held = 0;
 	int count = sscanf(line, "pool %68s %127s %127s %127s %127s %68s %68s %" SCNu32 " %d %d"
-			   " %" SCNd64 " %" SCNd64 " %63[^\n]", r->dm_uuid, r->vg, r->name,
-			   r->dm_name, r->vg_lock_args, r->data_dm_uuid, r->metadata_dm_uuid,
-			   &r->chunk_sect, &is_new, &is_held, &r->growth_threshold,
-			   &r->growth_percent, r->features);
+			   " %" SCNd64 " %" SCNd64 " %" SCNu64 " %63[^\n]", r->dm_uuid, r->vg,
+			   r->name, r->dm_name, r->vg_lock_args, r->data_dm_uuid,
+			   r->metadata_dm_uuid, &r->chunk_sect, &is_new, &is_held,
+			   &r->growth_threshold, &r->growth_percent, &r->virtual_sect, r->features);
 
 	r->is_new = is_new;
 	r->is_held = is_held;
-	return count == 13 && r->chunk_sect;
+	return count == 14 && r->chunk_sect;
 }
 
 static bool volume_parse(const char *line, struct pool_record *record)
@@ -129,10 +129,10 @@ int pool_record_write(const struct pool_record *r, struct cm_errmsg *err)
 
 	if (out) {
 		(void)fprintf(out, "pool %s %s %s %s %s %s %s %" PRIu32 " %d %d %" PRId64 " %"
-			      PRId64 " %s\n", r->dm_uuid, r->vg, r->name, r->dm_name,
+			      PRId64 " %" PRIu64 " %s\n", r->dm_uuid, r->vg, r->name, r->dm_name,
 			      r->vg_lock_args, r->data_dm_uuid, r->metadata_dm_uuid, r->chunk_sect,
 			      r->is_new, r->is_held, r->growth_threshold, r->growth_percent,
-			      r->features);
+			      r->virtual_sect, r->features);
 		for (const struct pool_volume *v = r->volume; v < r->volume + r->volume_count; v++)
 			(void)fprintf(out, "volume %s %s %s %s %" PRIu64 " %" PRIu32 " %d %d\n",
 				      v->dm_uuid, v->name, v->lv_uuid,

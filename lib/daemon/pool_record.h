@@ -33,6 +33,7 @@ struct pool_record {
 	char data_dm_uuid[POOL_DM_UUID_BYTES], metadata_dm_uuid[POOL_DM_UUID_BYTES];
 	char features[64];	/* the end of its table */
 	uint32_t chunk_sect;
+	uint64_t virtual_sect;	/* of all its volumes that are no snapshots */
 	bool is_new;		/* It has never had a volume, so it may be formatted. */
 	bool is_held;		/* A pin gets the pool's lock, but starts no device. */
 	int64_t growth_threshold, growth_percent;	/* as in pool_growth.h */

@@ -13,6 +13,7 @@
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/paths.h"
 #include "lib/daemon/pidfile.h"
+#include "lib/report/pools.h"
 #include "lib/report/report_int.h"
 #include "lib/report/snapshots.h"
 
@@ -86,9 +87,10 @@ int report_get(const struct report_ask *ask, struct report *report, struct cm_er
 		return r;
 	if (report_alarms_read(report) ||
 	    (!ask->is_brief && report_snapshots_read(report, dirname(strdupa(ask->socket)),
-						     MIN(ask->timeout_s, SNAPSHOTS_WAIT_S)))) {
+						     MIN(ask->timeout_s, SNAPSHOTS_WAIT_S))) ||
+	    (!ask->is_brief && report_pools_read(report, MIN(ask->timeout_s, SNAPSHOTS_WAIT_S)))) {
 		report_free(report);
-		cm_err_set(err, "no memory for the alarms and snapshots");
+		cm_err_set(err, "no memory for the alarms, snapshots and pools");
 		return -ENOMEM;
 	}
 	/* A brief report is for clvmd itself. */
@@ -104,6 +106,7 @@ void report_free(struct report *report)
 	free(report->event);
 	free(report->alarm);
 	free(report->snapshot);
+	free(report->pool);
 	memset(report, 0, sizeof(*report));
 }
 

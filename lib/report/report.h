@@ -11,6 +11,7 @@
  *	report_leg_states.c	the states of legs and log copies; advice.h what to do (pure)
  *	report_alarms.c	the alarms that clvmd has raised
  *	snapshots.h	the snapshots that csnapd serves
+ *	pools.h		the thin pools that have active volumes
  *	findings.h	what is wrong; overview/ the same for the whole cluster
  *	report.c	asking
  *
@@ -249,6 +250,8 @@ struct report {
 	struct alarm *alarm;	/* by LV, which need not be an active mirror; NULL if none */
 	uint32_t snapshot_count;
 	struct report_snapshot *snapshot;	/* by name; NULL if none */
+	uint32_t pool_count;
+	struct report_pool *pool;		/* likewise */
 };
 
 struct report_ask {

@@ -16,6 +16,9 @@ pool_runs_on web 1
 holds_zeros 1 disk 512
 fill 1 disk monday
 lv_is disk data_percent 0.39
+ctl_must 1 '$all.pools[] | [.name, .state, .virtual_bytes, .data_used_bytes]' \
+	'["vg/web","running",1073741824,4194304]'
+ctl_says 1 0 '^vg/web .* 6.25% .* running' status vg/web
 wait_for 60 'good health' on 1 cmirrorctl health
 
 echo '== snapshots, also from the other node'

@@ -108,6 +108,7 @@ const char *call_error(int r, const struct cm_errmsg *err);
 
 void print_status(const struct screen *screen, const struct report *report);
 void print_snapshots(const struct screen *screen, const struct report *report);
+void print_pools(const struct screen *screen, const struct report *report);
 /* "3 GiB to copy: 4 min at 12 MiB/s", pause and limit; "" when there is nothing to say. */
 void resync_text(const struct report_mirror *mirror, char *text, size_t size);
 /* "leg 1 /dev/sdb: failed since ..., 8 MiB missed"; "" when there is nothing to say. */

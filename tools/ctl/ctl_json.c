@@ -7,6 +7,7 @@
 #include "lib/daemon/scrub_summary.h"
 #include "lib/report/advice.h"
 #include "lib/report/overview/doc.h"
+#include "lib/report/pools.h"
 #include "lib/report/snapshots.h"
 #include "tools/ctl/ctl.h"
 #include "tools/ctl/ctl_scrub.h"
@@ -241,6 +242,20 @@ static void snapshot_put(json_t *json, const struct report_snapshot *snapshot)
 		doc_append(doc_get(json, "nodes"), json_integer(snapshot->member[i]));
 }
 
+static void pool_put(json_t *json, const struct report_pool *pool)
+{
+	text(json, "name", pool->name);
+	text(json, "uuid", pool->uuid);
+	text(json, "state", report_pool_state_word(pool->state));
+	doc_set_number(json, "chunk_bytes", pool->chunk_bytes);
+	doc_set_number(json, "active_volumes", pool->active_volumes);
+	doc_set_number(json, "virtual_bytes", pool->virtual_bytes);
+	nonzero(json, "data_bytes", pool->data_bytes);
+	number_if(json, "data_used_bytes", pool->data_used_bytes, pool->data_bytes);
+	nonzero(json, "metadata_bytes", pool->metadata_bytes);
+	number_if(json, "metadata_used_bytes", pool->metadata_used_bytes, pool->data_bytes);
+}
+
 static void event_put(json_t *json, const struct report_event *event)
 {
 	doc_set_number(json, "time", event->time_s);
@@ -275,6 +290,9 @@ void print_json(FILE *out, const struct report *report)
 	list = doc_array(json, "snapshots");
 	REPORT_EACH_SNAPSHOT(snapshot, report)
 		snapshot_put(object_append(list), snapshot);
+	list = doc_array(json, "pools");
+	REPORT_EACH_POOL(pool, report)
+		pool_put(object_append(list), pool);
 	list = doc_array(json, "nodes");
 	for (uint32_t i = 0; i < report->node_count; i++)
 		node_put(object_append(list), &report->node[i]);

@@ -10,6 +10,7 @@
 
 #include "lib/daemon/scrub_store.h"
 #include "lib/daemon/scrub_summary.h"
+#include "lib/report/pools.h"
 #include "lib/report/snapshots.h"
 #include "lib/report/overview/doc.h"
 #include "tools/ctl/ctl_cluster.h"
@@ -213,6 +214,28 @@ static void leg_states_print(FILE *out, const struct report *report)
 	STATES(log_copy);
 }
 
+#define POOL_METRIC(field, help) do { \
+	family(out, "pool_" #field, "gauge", help); \
+	REPORT_EACH_POOL(pool, report) \
+		if (pool->data_bytes) \
+			SAMPLE("pool_" #field, pool->field, "pool", pool->name); \
+} while (0)
+
+/* Only the node that runs a pool gives its sizes, so sums over the cluster count it once. */
+static void pools_print(FILE *out, const struct report *report)
+{
+	family(out, "pool_state", "gauge", "1 for its state on this node, 0 for the others.");
+	REPORT_EACH_POOL(pool, report)
+		for (enum report_pool_state state = 0; state < REPORT_POOL_STATE_COUNT; state++)
+			SAMPLE("pool_state", pool->state == state, "pool", pool->name, "state",
+			       report_pool_state_word(state));
+	POOL_METRIC(virtual_bytes, "Size of the thin pool's volumes, without their snapshots.");
+	POOL_METRIC(data_bytes, "Size of the thin pool.");
+	POOL_METRIC(data_used_bytes, "Space used in the thin pool.");
+	POOL_METRIC(metadata_bytes, "Size of the thin pool's metadata.");
+	POOL_METRIC(metadata_used_bytes, "Space used in the thin pool's metadata.");
+}
+
 #define SNAPSHOT_METRIC(field, type, suffix, help) do { \
 	family(out, "snapshot_" #field, type, help); \
 	REPORT_EACH_SNAPSHOT(snapshot, report) \
@@ -365,6 +388,7 @@ void print_metrics(FILE *out, const struct report *report, const struct reply *s
 		leg_states_print(out, report);
 		reads_print(out, report);
 		snapshots_print(out, report);
+		pools_print(out, report);
 		scrubs_print(out);
 		alarms_print(out, report);
 	}

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "lib/daemon/ctl.h"
 #include "lib/daemon/pacemaker.h"
+#include "lib/report/pools.h"
 #include "lib/report/snapshots.h"
 #include "tools/ctl/ctl_cluster.h"
 #include "tools/ctl/ctl_map.h"
@@ -90,6 +91,38 @@ static void named_snapshots_keep(char **names, struct report *report)
 	report->snapshot_count = count;
 }
 
+static void named_pools_keep(char **names, struct report *report)
+{
+	uint32_t count = 0;
+
+	REPORT_EACH_POOL(pool, report) {
+		char **name = names;
+
+		while (*name && strcmp(name_as_lv(*name).text, pool->name) != 0)
+			name++;
+		if (*name)
+			memmove(&report->pool[count++], pool, sizeof(*pool));
+	}
+	report->pool_count = count;
+}
+
+/* The name of a thin pool stands for its two mirrors. Returns whether it is one. */
+static bool pool_mirrors_name(const char *name, const struct report *report, bool *is_named)
+{
+	const struct name_lv lv = name_as_lv(name);
+	size_t len = strlen(lv.text);
+	bool is_pool = false;
+
+	for (uint32_t i = 0; i < report->mirror_count; i++) {
+		const char *mirror = report->mirror[i].name;
+
+		if (!strncmp(mirror, lv.text, len) &&
+		    (!strcmp(mirror + len, "_tdata") || !strcmp(mirror + len, "_tmeta")))
+			is_pool = is_named[i] = true;
+	}
+	return is_pool;
+}
+
 /* A command that shows alarms also accepts other LVs: those with one, snapshots and origins. */
 static int named_keep(const struct call *call, struct report *report, struct cm_errmsg *err)
 {
@@ -103,6 +136,8 @@ static int named_keep(const struct call *call, struct report *report, struct cm_
 		const struct alarm *alarm = report_alarm_next(report, name_as_lv(*names).text,
 							      NULL);
 
+		if (pool_mirrors_name(*names, report, is_named))
+			continue;
 		if (call->shows_alarms && alarm && !report_alarm_mirror(report, alarm))
 			continue;
 		r = name_resolve(*names, uuid, sizeof(uuid), err);
@@ -127,6 +162,7 @@ static int named_keep(const struct call *call, struct report *report, struct cm_
 			memmove(&report->event[count++], &report->event[i], sizeof(*report->event));
 	report->event_count = count;
 	named_snapshots_keep(call->names, report);
+	named_pools_keep(call->names, report);
 	named_alarms_keep(call->names, report);
 	return 0;
 }

@@ -270,4 +270,5 @@ void print_status(const struct screen *screen, const struct report *report)
 	else if (!report->alarm_count && !report->snapshot_count)
 		fprintf(screen->out, "No clustered mirror is active on this node.\n");
 	print_snapshots(screen, report);
+	print_pools(screen, report);
 }
