@@ -98,6 +98,11 @@ const struct vg_model *metadata_model(const char *vg, const struct opts *opts)
 	return metadata_model_quietly(vg, opts);
 }
 
+struct vg_model *metadata_model_new(const char *vg, const struct opts *opts)
+{
+	return vg_model_parse(metadata_model(vg, opts)->text, "v", &(struct cm_errmsg){ "" });
+}
+
 static bool fake_is_degraded;
 
 bool vg_is_degraded(const char *vg, const struct opts *opts)

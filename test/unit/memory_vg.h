@@ -143,6 +143,11 @@ const struct vg_model *metadata_model_quietly(const char *, const struct opts *)
 	return memory.model;
 }
 
+struct vg_model *metadata_model_new(const char *vg, const struct opts *)
+{
+	return vg_model_parse(memory.model->text, vg, &(struct cm_errmsg){ "" });
+}
+
 bool vg_is_degraded(const char *, const struct opts *)
 {
 	return memory.model->has_offline_pv;
