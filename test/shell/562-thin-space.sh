@@ -44,11 +44,9 @@ holds 1 disk first
 echo '== damaged metadata'
 on 1 lvchange -an vg/disk
 pool_check web
-# The superblock has the number of the block that indexes the free metadata at byte 208.
-on 1 'lvchange -ay vg/web && meta=/dev/mapper/vg-web_tmeta &&
-	block=$(dd if=$meta bs=4k count=1 iflag=direct | od -An -tu8 -j208 -N8) &&
-	printf damage | dd of=$meta bs=4k seek=$((block)) conv=sync oflag=direct &&
-	lvchange -an vg/web'
+on 1 lvchange -ay vg/web
+thin_metadata_damage 1 web
+on 1 lvchange -an vg/web
 check_refusal 1 'lvconvert --repair' lvchange -ay vg/disk
 on 2 lvconvert -y --repair vg/web
 lv_is web_meta0 segtype mirror

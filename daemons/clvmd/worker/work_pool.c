@@ -48,6 +48,14 @@ static void alarms_follow(const struct pool_record *pool, enum pool_effect effec
 		pool_space_alarms_clear(pool->dm_uuid);
 }
 
+/* dm-thin gives no cause for a refusal, so it gets a second try. */
+static bool is_damaged(const struct pool_record *pool, enum pool_effect effect, int r)
+{
+	if (effect == POOL_CREATE)
+		return r && r != -ENODEV && alarm_is_raised(ALARM_POOL_FAILED, pool->dm_uuid);
+	return effect == POOL_REWRITE && r == -EUCLEAN;
+}
+
 static void step_serve(const char *dm_uuid, struct step step)
 {
 	POOL_RECORD_AUTO pool = {};
@@ -63,6 +71,9 @@ static void step_serve(const char *dm_uuid, struct step step)
 		r = step_run(&pool, &step, &err);
 	else if (r == -ENOENT && step.effect == POOL_INSPECT && !pool_device_exists(dm_uuid))
 		r = 0;
+	/* Waiting I/O would keep the volumes open, and so prevent the repair. */
+	if (is_damaged(&pool, step.effect, r))
+		(void)!pool_devices_fail(&pool, &cookie, &(struct cm_errmsg){});
 	if (fd >= 0)
 		(void)close(fd);
 	alarms_follow(&pool, step.effect, r, &err);

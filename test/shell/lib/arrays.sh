@@ -44,6 +44,14 @@ metadata_damage() {
 		oflag=direct status=none
 }
 
+# thin_metadata_damage NODE POOL: overwrites the index of its free metadata, which the superblock
+# names at byte 208. The pool's mirrors are active on NODE, and no node runs the pool.
+thin_metadata_damage() {
+	on "$1" "meta=/dev/mapper/vg-$2_tmeta &&
+		block=\$(dd if=\$meta bs=4k count=1 iflag=direct | od -An -tu8 -j208 -N8) &&
+		printf damage | dd of=\$meta bs=4k seek=\$((block)) conv=sync oflag=direct"
+}
+
 # array_written_kib ARRAY: by the running nodes since they booted.
 array_written_kib() {
 	on_all "cat /sys/dev/block/\$(stat -Lc %Hr:%Lr /dev/ubd$1)/stat" |
