@@ -88,6 +88,7 @@ finding_scrub() {
 finding_scrub_overdue() {
 	extra_create -m1
 	on 1 'cmirrorctl leg offline @west vg/extra && cmirrorctl scrub start vg/extra'
+	wait_for 60 'the reason for its wait' on 1 'cmirrorctl scrub status | grep degraded'
 	on_all date -s '31 days'
 	raised 'has not ended within 30 days'
 	consult 1 'cmirrorctl scrub' 'vg/extra.*degraded'
